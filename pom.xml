@@ -27,6 +27,8 @@
     <!-- Flags every JVM of ours runs with; the launcher passes the same ones. -->
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
+    <!-- Test classes that run side by side, each in a JVM of its own. -->
+    <moldau.test.forks>2</moldau.test.forks>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
     <errorprone.java.flags/>
@@ -78,6 +80,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-transaction-coordinator</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
@@ -147,6 +150,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
+            <forkCount>${moldau.test.forks}</forkCount>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC -XX:TieredStopAtLevel=4 -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder ${moldau.test.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

@@ -16,6 +16,8 @@ services:
       MOLDAU_ADVERTISED_LISTENERS: OUTSIDE://localhost:${PORT:-9092},INSIDE://moldau:19092
       MOLDAU_INTER_BROKER_LISTENER_NAME: INSIDE
       MOLDAU_LISTENER_SECURITY_PROTOCOL_MAP: INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT
+      # These let in everybody who reaches them: containers of this network, and the ports below on this machine.
+      MOLDAU_ALLOW_ANONYMOUS_LISTENERS: OUTSIDE,INSIDE,admin.listener
       # Metrics and health; with ADMIN_TOKEN set, for those who have it, the console on http://localhost:9644 as well.
       MOLDAU_ADMIN_LISTENER: http://:9644
       MOLDAU_ADMIN_TOKEN: ${ADMIN_TOKEN:-}

@@ -20,6 +20,8 @@ x-everywhere: &everywhere
   # Metrics and health for everybody on the network; the console, and what scripts ask, for those who have the token.
   MOLDAU_ADMIN_LISTENER: http://:9644
   MOLDAU_ADMIN_TOKEN: ${ADMIN_TOKEN:-}
+  # These let in everybody who reaches them: containers of the network cluster, and the ports published on this machine.
+  MOLDAU_ALLOW_ANONYMOUS_LISTENERS: CONTROLLER,INSIDE,OUTSIDE,admin.listener
 
 x-controller: &controller
   <<: *everywhere

@@ -78,6 +78,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>${moldau.test.forks}</forkCount>
           <systemPropertyVariables>
             <moldau.launcher>${project.basedir}/bin/moldau</moldau.launcher>
             <moldau.long>${moldau.long}</moldau.long>

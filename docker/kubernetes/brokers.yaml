@@ -86,6 +86,9 @@ spec:
             # 200, 201, 202 ...
             - {name: MOLDAU_NODE_ID, value: 20$(POD_INDEX)}
             - {name: MOLDAU_LISTENERS, value: "PLAINTEXT://:9092"}
+            # Every pod that reaches them may use them without a login. Where that is too many, a NetworkPolicy keeps others out, or
+            # SASL and TLS ask who comes.
+            - {name: MOLDAU_ALLOW_ANONYMOUS_LISTENERS, value: "PLAINTEXT,admin.listener"}
             - name: MOLDAU_ADVERTISED_LISTENERS
               value: PLAINTEXT://$(POD_NAME).moldau-broker.$(POD_NAMESPACE).svc.cluster.local:9092
             # Some controllers are enough: they name the others.

@@ -76,6 +76,9 @@ spec:
             # 100, 101, 102 ...
             - {name: MOLDAU_NODE_ID, value: 10$(POD_INDEX)}
             - {name: MOLDAU_LISTENERS, value: "CONTROLLER://:9093"}
+            # Every pod that reaches them may use them without a login. Where that is too many, a NetworkPolicy keeps others out, or
+            # SASL and TLS ask who comes.
+            - {name: MOLDAU_ALLOW_ANONYMOUS_LISTENERS, value: "CONTROLLER,admin.listener"}
             # A pod knows its own full name before the cluster's DNS does.
             - name: MOLDAU_ADVERTISED_LISTENERS
               value: CONTROLLER://$(POD_NAME).moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093

@@ -223,13 +223,37 @@ groups:
           summary: "{{ $labels.instance }} refuses connections on {{ $labels.listener }}"
           description: "`max.connections` or `max.connections.per.ip` is reached. Some client opens connections and does not close them."
       - alert: MoldauLoginsRefused
-        expr: "rate(kafka_server_socket_server_metrics_failed_authentication_total[5m]) > 0"
+        expr: "sum by (instance) (rate(kafka_server_socket_server_metrics_failed_authentication_total[5m])) > 0"
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} refuses logins"
           description: "Clients try to log in by SASL, and are refused again and again. The log of such a client says which mechanism or password it uses; on a listener without SASL its security.protocol has to be PLAINTEXT."
+      - alert: MoldauCertificateExpires
+        expr: "moldau_tls_certificate_expiry_time_seconds - time() < 14 * 86400"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires within two weeks"
+          description: "Clients and other nodes refuse it from then on. Put a new one into the file that `ssl.keystore.location` names; the node takes it without a restart."
+      - alert: MoldauCertificateRefused
+        expr: "moldau_tls_certificate_refused > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the new certificate of {{ $labels.listener }}"
+          description: "It goes on with the old one, until that expires. The node's log says what is wrong with the new one (`new certificates cannot be used`)."
+      - alert: MoldauPasswordGuessing
+        expr: "sum by (instance, listener) (rate(moldau_logins_slowed_total[5m])) > 1"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Somebody guesses passwords on {{ $labels.instance }}, listener {{ $labels.listener }}"
+          description: "More than ten wrong passwords a second come for one user or from one address, and wait for their turn. The node's log names user and address (`login refused`): shut that address out, or find the client that has an old password."
       - alert: MoldauFileDescriptorsLow
         expr: "process_files_open_files / process_files_max_files > 0.8"
         for: 5m
@@ -262,3 +286,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has more {{ $labels.what }} than it tells"
           description: "Raise `moldau.metrics.max.*`, if Prometheus can bear it."
+      - alert: MoldauAccessDenied
+        expr: "sum by (instance) (rate(moldau_access_denied_total[5m])) > 1"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests all the time"
+          description: "Somebody keeps asking for what it has no right to: a client whose ACLs are missing, or one that tries doors. The logger `moldau.audit` names it; `moldau acls list` shows who may do what."

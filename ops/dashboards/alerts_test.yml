@@ -511,9 +511,9 @@ tests:
   - interval: 30s
     name: MoldauLoginsRefused
     input_series:
-      - series: "kafka_server_socket_server_metrics_failed_authentication_total{instance=\"a:9644\"}"
+      - series: "kafka_server_socket_server_metrics_failed_authentication_total{instance=\"a:9644\",listener=\"SASL_PLAINTEXT\",mechanism=\"PLAIN\"}"
         values: "2x4 2+3x30"
-      - series: "kafka_server_socket_server_metrics_failed_authentication_total{instance=\"b:9644\"}"
+      - series: "kafka_server_socket_server_metrics_failed_authentication_total{instance=\"b:9644\",listener=\"PLAINTEXT\",mechanism=\"none\"}"
         values: "7x34"
     alert_rule_test:
       - eval_time: 2m
@@ -528,6 +528,27 @@ tests:
             exp_annotations:
               summary: "a:9644 refuses logins"
               description: "Clients try to log in by SASL, and are refused again and again. The log of such a client says which mechanism or password it uses; on a listener without SASL its security.protocol has to be PLAINTEXT."
+  - interval: 30s
+    name: MoldauPasswordGuessing
+    input_series:
+      - series: "moldau_logins_slowed_total{instance=\"a:9644\",listener=\"SASL_PLAINTEXT\",mechanism=\"PLAIN\"}"
+        values: "0x4 0+300x20"
+      - series: "moldau_logins_slowed_total{instance=\"b:9644\",listener=\"SASL_PLAINTEXT\",mechanism=\"PLAIN\"}"
+        values: "7x24"
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MoldauPasswordGuessing
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauPasswordGuessing
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              listener: "SASL_PLAINTEXT"
+            exp_annotations:
+              summary: "Somebody guesses passwords on a:9644, listener SASL_PLAINTEXT"
+              description: "More than ten wrong passwords a second come for one user or from one address, and wait for their turn. The node's log names user and address (`login refused`): shut that address out, or find the client that has an old password."
   - interval: 30s
     name: MoldauFileDescriptorsLow
     input_series:
@@ -661,3 +682,65 @@ tests:
             exp_annotations:
               summary: "a:9644 has damaged files of records"
               description: "Readers do not get what is there. It is mended from another replica in sync, and tried again by itself; where none has the records (`moldau_log_damages_without_copy`) restore the file or let consumers go on behind it. The log of the node names the file (`A file is damaged`). Look at the disk."
+  - interval: 30s
+    name: MoldauCertificateExpires
+    input_series:
+      - series: "moldau_tls_certificate_expiry_time_seconds{instance=\"a:9644\",listener=\"SSL\"}"
+        values: "1210000x60"
+      - series: "moldau_tls_certificate_expiry_time_seconds{instance=\"b:9644\",listener=\"SSL\"}"
+        values: "9000000x60"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MoldauCertificateExpires
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: MoldauCertificateExpires
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              listener: "SSL"
+            exp_annotations:
+              summary: "The certificate of SSL on a:9644 expires within two weeks"
+              description: "Clients and other nodes refuse it from then on. Put a new one into the file that `ssl.keystore.location` names; the node takes it without a restart."
+  - interval: 30s
+    name: MoldauCertificateRefused
+    input_series:
+      - series: "moldau_tls_certificate_refused{instance=\"a:9644\",listener=\"SSL\"}"
+        values: "0x4 1x20"
+      - series: "moldau_tls_certificate_refused{instance=\"b:9644\",listener=\"SSL\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauCertificateRefused
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauCertificateRefused
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              listener: "SSL"
+            exp_annotations:
+              summary: "a:9644 cannot use the new certificate of SSL"
+              description: "It goes on with the old one, until that expires. The node's log says what is wrong with the new one (`new certificates cannot be used`)."
+  - interval: 30s
+    name: MoldauAccessDenied
+    input_series:
+      - series: "moldau_access_denied_total{resource=\"topic\",operation=\"read\",instance=\"a:9644\"}"
+        values: "0+100x40"
+      - series: "moldau_access_denied_total{resource=\"topic\",operation=\"read\",instance=\"b:9644\"}"
+        values: "0+1x40"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauAccessDenied
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: MoldauAccessDenied
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 refuses requests all the time"
+              description: "Somebody keeps asking for what it has no right to: a client whose ACLs are missing, or one that tries doors. The logger `moldau.audit` names it; `moldau acls list` shows who may do what."

@@ -17,7 +17,7 @@ class Suite:
     def __init__(self):
         self.bootstrap, self.prefix = sys.argv[1], sys.argv[2]
         self.phase = sys.argv[3] if len(sys.argv) > 3 else "all"
-        self._failed = 0
+        self._failed = []
 
     def name(self, suffix):
         return "%s-%s" % (self.prefix, suffix)
@@ -42,7 +42,7 @@ class Suite:
         if reason is None:
             print("ok %s (%.1f s)" % (label, time.monotonic() - started), flush=True)
         else:
-            self._failed += 1
+            self._failed.append(label)
             print("FAIL %s: %s" % (label, reason.replace("\n", " ")), flush=True)
 
     def end(self):

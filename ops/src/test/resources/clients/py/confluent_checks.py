@@ -3,7 +3,15 @@
 import threading
 import time
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import (
+    OFFSET_BEGINNING,
+    Consumer,
+    KafkaError,
+    KafkaException,
+    Producer,
+    TopicPartition,
+    libversion,
+)
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
 from checks import Suite, sample_records, same, until
@@ -68,6 +76,9 @@ def consumer(group, **config):
         "fetch.wait.max.ms": 100,
     }
     settings.update({key.replace("_", "."): value for key, value in config.items()})
+    if settings.get("group.protocol") == "consumer":
+        # Here these are the broker's to say (KIP-848).
+        del settings["session.timeout.ms"], settings["heartbeat.interval.ms"]
     return Consumer(settings)
 
 
@@ -195,7 +206,7 @@ class Member(threading.Thread):
         self.source = consumer(group, **config)
         self.values, self.owned, self.revoked = [], set(), []
         self._leaving = threading.Event()
-        self._cooperative = config.get("partition_assignment_strategy", "").startswith("coop")
+        self._cooperative = config.get("partition_assignment_strategy") == "cooperative-sticky" or "group_protocol" in config
         self.source.subscribe([topic], on_assign=self._assigned, on_revoke=self._revoked)
         self.start()
 
@@ -229,11 +240,12 @@ def split(members, partitions):
 
 def three_members_join_and_leave(strategy):
     topic = create("group-" + strategy, 6)
-    members = [Member(topic, "group-" + strategy, partition_assignment_strategy=strategy)]
+    config = {"group_protocol": strategy} if strategy == "consumer" else {"partition_assignment_strategy": strategy}
+    members = [Member(topic, "group-" + strategy, **config)]
     until("the first owns all", lambda: split(members, 6))
-    members.append(Member(topic, "group-" + strategy, partition_assignment_strategy=strategy))
+    members.append(Member(topic, "group-" + strategy, **config))
     until("two share", lambda: split(members, 6))
-    members.append(Member(topic, "group-" + strategy, partition_assignment_strategy=strategy))
+    members.append(Member(topic, "group-" + strategy, **config))
     until("three share", lambda: split(members, 6))
     sink = Sink()
     for index in range(600):
@@ -242,7 +254,7 @@ def three_members_join_and_leave(strategy):
     everything = {b"%d" % index for index in range(600)}
     until("all records are seen", lambda: {v for m in members for v in m.values} == everything)
     assert all(member.values for member in members), "a member saw nothing"
-    if strategy.startswith("coop"):
+    if strategy in ("cooperative-sticky", "consumer"):
         assert set(range(6)) not in members[0].revoked, "cooperative members keep what need not move"
     members.pop().leave()
     until("two share again", lambda: split(members, 6))
@@ -345,7 +357,9 @@ if suite.phase == "all":
         suite.check(acks, level)
     suite.check(idempotent_producer_in_order)
     suite.check(offsets_by_time_watermarks_seek_pause)
-    for assignment in ("range", "roundrobin", "cooperative-sticky"):
+    # The last is the protocol of KIP-848, where the broker assigns.
+    protocols = ("consumer",) if libversion()[1] >= 0x020C0000 else ()
+    for assignment in ("range", "roundrobin", "cooperative-sticky", *protocols):
         suite.check(three_members_join_and_leave, assignment, seconds=90)
     suite.check(static_member_returns_without_rebalance)
     suite.check(commits_sync_async_and_resume)

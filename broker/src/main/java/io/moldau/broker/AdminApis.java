@@ -1,16 +1,22 @@
 package io.moldau.broker;
 
+import io.moldau.broker.api.controller.AlterClientQuotasHandler;
 import io.moldau.broker.api.controller.AlterConfigsHandler;
+import io.moldau.broker.api.controller.CreateAclsHandler;
 import io.moldau.broker.api.controller.CreatePartitionsHandler;
 import io.moldau.broker.api.controller.CreateTopicsHandler;
+import io.moldau.broker.api.controller.DeleteAclsHandler;
 import io.moldau.broker.api.controller.DeleteTopicsHandler;
 import io.moldau.broker.api.controller.Forwarder;
 import io.moldau.broker.api.controller.ForwardingHandler;
 import io.moldau.broker.api.controller.IncrementalAlterConfigsHandler;
+import io.moldau.broker.api.controller.LocalBroker;
 import io.moldau.broker.api.controller.LoggerChanges;
+import io.moldau.broker.api.controller.StoreCheck;
 import io.moldau.broker.api.metadata.AlterReplicaLogDirsHandler;
 import io.moldau.broker.api.metadata.ApiVersionsHandler;
-import io.moldau.broker.api.metadata.BrokerResources;
+import io.moldau.broker.api.metadata.DescribeAclsHandler;
+import io.moldau.broker.api.metadata.DescribeClientQuotasHandler;
 import io.moldau.broker.api.metadata.DescribeClusterHandler;
 import io.moldau.broker.api.metadata.DescribeConfigsHandler;
 import io.moldau.broker.api.metadata.DescribeLogDirsHandler;
@@ -18,8 +24,13 @@ import io.moldau.broker.api.metadata.DescribeTopicPartitionsHandler;
 import io.moldau.broker.api.metadata.FindCoordinatorHandler;
 import io.moldau.broker.api.metadata.ListConfigResourcesHandler;
 import io.moldau.broker.api.metadata.MetadataHandler;
+import io.moldau.broker.api.security.AlterUserScramCredentialsHandler;
+import io.moldau.broker.api.security.DelegationTokenHandler;
+import io.moldau.broker.api.security.DescribeDelegationTokenHandler;
+import io.moldau.broker.api.security.DescribeUserScramCredentialsHandler;
 import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.moldau.broker.api.security.SaslHandshakeHandler;
+import io.moldau.broker.api.security.SaslServices;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.coordinator.runtime.KeyHash;
@@ -28,29 +39,42 @@ import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.wire.message.AddRaftVoterRequestData;
+import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData;
+import io.moldau.wire.message.AlterUserScramCredentialsRequestData;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ControllerRegistrationRequestData;
+import io.moldau.wire.message.CreateAclsRequestData;
+import io.moldau.wire.message.CreateDelegationTokenRequestData;
 import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData;
+import io.moldau.wire.message.DeleteAclsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData;
+import io.moldau.wire.message.DescribeAclsRequestData;
+import io.moldau.wire.message.DescribeClientQuotasRequestData;
 import io.moldau.wire.message.DescribeClusterRequestData;
 import io.moldau.wire.message.DescribeConfigsRequestData;
+import io.moldau.wire.message.DescribeDelegationTokenRequestData;
 import io.moldau.wire.message.DescribeLogDirsRequestData;
 import io.moldau.wire.message.DescribeQuorumRequestData;
 import io.moldau.wire.message.DescribeTopicPartitionsRequestData;
+import io.moldau.wire.message.DescribeUserScramCredentialsRequestData;
 import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.ExpireDelegationTokenRequestData;
 import io.moldau.wire.message.FindCoordinatorRequestData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
 import io.moldau.wire.message.ListConfigResourcesRequestData;
 import io.moldau.wire.message.ListPartitionReassignmentsRequestData;
 import io.moldau.wire.message.MetadataRequestData;
 import io.moldau.wire.message.RemoveRaftVoterRequestData;
+import io.moldau.wire.message.RenewDelegationTokenRequestData;
 import io.moldau.wire.message.SaslAuthenticateRequestData;
 import io.moldau.wire.message.SaslHandshakeRequestData;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
@@ -63,6 +87,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Puts the APIs about metadata, topics and configuration into the routers of a node's listeners, and completes those:
 /// ApiVersions, which has to come last, tells what else is there.
@@ -73,14 +98,33 @@ final class AdminApis {
     private final Forwarder forwarder;
     private final ConfigResolver resolver;
     private final LogLevels levels;
+    private final SaslServices sasl;
+    private final @Nullable String tokenSecret;
+    private final boolean hasAuthorizer;
 
+    /// @param hasAuthorizer whether access is checked; without it there are no ACLs
+    private final Executor lookups;
+
+    /// @param lookups may wait for a name service
     AdminApis(
-            int localId, MetadataCache cache, NodeToController controller, ConfigResolver resolver, LogLevels levels) {
+            int localId,
+            MetadataCache cache,
+            NodeToController controller,
+            ConfigResolver resolver,
+            LogLevels levels,
+            boolean hasAuthorizer,
+            SaslServices sasl,
+            @Nullable String tokenSecret,
+            Executor lookups) {
         this.localId = localId;
         this.cache = cache;
         this.forwarder = new Forwarder(controller);
         this.resolver = resolver;
         this.levels = levels;
+        this.hasAuthorizer = hasAuthorizer;
+        this.sasl = sasl;
+        this.tokenSecret = tokenSecret;
+        this.lookups = lookups;
     }
 
     RequestRouter onBroker(
@@ -91,6 +135,7 @@ final class AdminApis {
             int maxPartitionsPerPage,
             LogDirs logDirs,
             Replicas replicas,
+            StoreCheck.Judge stores,
             Executor background) {
         routes.on(
                         ApiKey.METADATA,
@@ -109,6 +154,10 @@ final class AdminApis {
                         ListConfigResourcesRequestData.class,
                         new ListConfigResourcesHandler(cache))
                 .on(
+                        ApiKey.DESCRIBE_CLIENT_QUOTAS,
+                        DescribeClientQuotasRequestData.class,
+                        new DescribeClientQuotasHandler(cache))
+                .on(
                         ApiKey.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,
                         new DescribeLogDirsHandler(logDirs, background))
@@ -120,10 +169,15 @@ final class AdminApis {
                         ApiKey.FIND_COORDINATOR,
                         FindCoordinatorRequestData.class,
                         new FindCoordinatorHandler(cache, creator, KeyHash::partitionFor, hungUp));
-        return complete(routes, localId);
+        return complete(
+                routes,
+                new LocalBroker(
+                        localId,
+                        logDirs.directories().stream().map(LogDirState::path).toList(),
+                        new StoreCheck(stores, background)));
     }
 
-    /// What an administrator needs when no broker answers. Served to everybody who reaches the listener.
+    /// What an administrator needs when no broker answers.
     RequestRouter onController(
             RequestRouter.Builder routes, IntSupplier activeController, Supplier<List<ClusterView.Node>> controllers) {
         routes.on(
@@ -133,13 +187,16 @@ final class AdminApis {
                 .on(
                         ApiKey.CONTROLLER_REGISTRATION,
                         ControllerRegistrationRequestData.class,
-                        new ForwardingHandler<>(forwarder))
-                .on(ApiKey.UPDATE_RAFT_VOTER, UpdateRaftVoterRequestData.class, new ForwardingHandler<>(forwarder));
-        return complete(routes, BrokerResources.ANY);
+                        new ForwardingHandler<>(forwarder, AclOperation.CLUSTER_ACTION))
+                .on(
+                        ApiKey.UPDATE_RAFT_VOTER,
+                        UpdateRaftVoterRequestData.class,
+                        new ForwardingHandler<>(forwarder, AclOperation.CLUSTER_ACTION));
+        return complete(routes, LocalBroker.ANY);
     }
 
     /// @param alters the broker whose own settings may be changed here; a controller takes changes for each
-    private RequestRouter complete(RequestRouter.Builder routes, int alters) {
+    private RequestRouter complete(RequestRouter.Builder routes, LocalBroker alters) {
         AtomicReference<List<ApiKey>> served = new AtomicReference<>(List.of());
         routes.on(ApiKey.CREATE_TOPICS, CreateTopicsRequestData.class, new CreateTopicsHandler(forwarder, cache))
                 .on(ApiKey.DELETE_TOPICS, DeleteTopicsRequestData.class, new DeleteTopicsHandler(forwarder, cache))
@@ -160,35 +217,86 @@ final class AdminApis {
                         IncrementalAlterConfigsRequestData.class,
                         new IncrementalAlterConfigsHandler(
                                 forwarder, cache, alters, new LoggerChanges(localId, levels)))
-                .on(ApiKey.SASL_HANDSHAKE, SaslHandshakeRequestData.class, new SaslHandshakeHandler())
-                .on(ApiKey.SASL_AUTHENTICATE, SaslAuthenticateRequestData.class, new SaslAuthenticateHandler())
-                .on(ApiKey.DESCRIBE_QUORUM, DescribeQuorumRequestData.class, new ForwardingHandler<>(forwarder))
+                .on(ApiKey.SASL_HANDSHAKE, SaslHandshakeRequestData.class, new SaslHandshakeHandler(sasl))
+                .on(ApiKey.SASL_AUTHENTICATE, SaslAuthenticateRequestData.class, new SaslAuthenticateHandler(sasl))
+                .on(
+                        ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                        DescribeUserScramCredentialsRequestData.class,
+                        new DescribeUserScramCredentialsHandler(cache))
+                .on(
+                        ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+                        AlterUserScramCredentialsRequestData.class,
+                        new AlterUserScramCredentialsHandler(forwarder))
+                .on(
+                        ApiKey.CREATE_DELEGATION_TOKEN,
+                        CreateDelegationTokenRequestData.class,
+                        new DelegationTokenHandler<>(forwarder))
+                .on(
+                        ApiKey.RENEW_DELEGATION_TOKEN,
+                        RenewDelegationTokenRequestData.class,
+                        new DelegationTokenHandler<>(forwarder))
+                .on(
+                        ApiKey.EXPIRE_DELEGATION_TOKEN,
+                        ExpireDelegationTokenRequestData.class,
+                        new DelegationTokenHandler<>(forwarder))
+                .on(
+                        ApiKey.DESCRIBE_DELEGATION_TOKEN,
+                        DescribeDelegationTokenRequestData.class,
+                        new DescribeDelegationTokenHandler(cache, tokenSecret))
+                .on(
+                        ApiKey.DESCRIBE_ACLS,
+                        DescribeAclsRequestData.class,
+                        new DescribeAclsHandler(cache::image, hasAuthorizer))
+                .on(
+                        ApiKey.CREATE_ACLS,
+                        CreateAclsRequestData.class,
+                        new CreateAclsHandler(forwarder, cache, hasAuthorizer))
+                .on(
+                        ApiKey.DELETE_ACLS,
+                        DeleteAclsRequestData.class,
+                        new DeleteAclsHandler(forwarder, cache, hasAuthorizer))
+                .on(
+                        ApiKey.ALTER_CLIENT_QUOTAS,
+                        AlterClientQuotasRequestData.class,
+                        new AlterClientQuotasHandler(forwarder, lookups))
+                .on(
+                        ApiKey.DESCRIBE_QUORUM,
+                        DescribeQuorumRequestData.class,
+                        new ForwardingHandler<>(forwarder, AclOperation.DESCRIBE))
                 .on(
                         ApiKey.ADD_RAFT_VOTER,
                         AddRaftVoterRequestData.class,
-                        new ForwardingHandler<>(forwarder, AddRaftVoterRequestData::timeoutMs))
-                .on(ApiKey.REMOVE_RAFT_VOTER, RemoveRaftVoterRequestData.class, new ForwardingHandler<>(forwarder))
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER, AddRaftVoterRequestData::timeoutMs))
+                .on(
+                        ApiKey.REMOVE_RAFT_VOTER,
+                        RemoveRaftVoterRequestData.class,
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER))
                 .on(
                         ApiKey.UNREGISTER_CONTROLLER,
                         UnregisterControllerRequestData.class,
-                        new ForwardingHandler<>(forwarder))
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER))
                 .on(
                         ApiKey.UPDATE_FEATURES,
                         UpdateFeaturesRequestData.class,
-                        new ForwardingHandler<>(forwarder, UpdateFeaturesRequestData::timeoutMs))
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER, UpdateFeaturesRequestData::timeoutMs))
                 .on(
                         ApiKey.ELECT_LEADERS,
                         ElectLeadersRequestData.class,
-                        new ForwardingHandler<>(forwarder, ElectLeadersRequestData::timeoutMs))
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER, ElectLeadersRequestData::timeoutMs))
                 .on(
                         ApiKey.ALTER_PARTITION_REASSIGNMENTS,
                         AlterPartitionReassignmentsRequestData.class,
-                        new ForwardingHandler<>(forwarder, AlterPartitionReassignmentsRequestData::timeoutMs))
+                        new ForwardingHandler<>(
+                                forwarder, AclOperation.ALTER, AlterPartitionReassignmentsRequestData::timeoutMs))
                 .on(
                         ApiKey.LIST_PARTITION_REASSIGNMENTS,
                         ListPartitionReassignmentsRequestData.class,
-                        new ForwardingHandler<>(forwarder, ListPartitionReassignmentsRequestData::timeoutMs))
-                .on(ApiKey.UNREGISTER_BROKER, UnregisterBrokerRequestData.class, new ForwardingHandler<>(forwarder))
+                        new ForwardingHandler<>(
+                                forwarder, AclOperation.DESCRIBE, ListPartitionReassignmentsRequestData::timeoutMs))
+                .on(
+                        ApiKey.UNREGISTER_BROKER,
+                        UnregisterBrokerRequestData.class,
+                        new ForwardingHandler<>(forwarder, AclOperation.ALTER))
                 .on(
                         ApiKey.API_VERSIONS,
                         ApiVersionsRequestData.class,

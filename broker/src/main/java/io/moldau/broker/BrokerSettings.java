@@ -1,36 +1,57 @@
 package io.moldau.broker;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupKeys;
+import io.moldau.broker.config.InitialScramUser;
+import io.moldau.broker.config.ListenerSettings;
 import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.config.QuotaKeys;
 import io.moldau.broker.config.ReplicationKeys;
+import io.moldau.broker.config.SaslKeys;
+import io.moldau.broker.config.ShareCoordinatorKeys;
 import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.broker.config.TransactionKeys;
 import io.moldau.broker.coordinator.group.ConsumerGroupConfig;
 import io.moldau.broker.coordinator.group.GroupCoordinatorConfig;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.coordinator.group.ShareGroupConfig;
+import io.moldau.broker.coordinator.share.ShareCoordinatorConfig;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinatorConfig;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.lifecycle.BrokerRegistrar.BrokerTiming;
 import io.moldau.broker.metadata.TopicCreator.InternalTopic;
+import io.moldau.broker.net.ListenerLimits;
 import io.moldau.broker.net.NetworkConfig;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.common.config.ConfigException;
+import io.moldau.common.time.Time;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.space.MarkSettings;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.TokenSettings;
+import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.FeaturesImage;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.VersionRange;
+import io.moldau.metadata.record.UserScramCredentialRecord;
+import io.moldau.metadata.security.ScramCredential;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Turns a node's settings into those of its parts. Pure.
@@ -48,14 +69,23 @@ final class BrokerSettings {
     /// With consumer groups of the new protocol (KIP-848).
     private static final short GROUP_VERSION = 1;
 
+    /// With streams groups (KIP-1071).
+    private static final short STREAMS_VERSION = 1;
+
+    /// With share groups (KIP-932) from 1 on, and from 2 on with topics for what they give up (KIP-1191).
+    private static final short SHARE_VERSION = 2;
+
     /// The features this node supports (KIP-584).
     static final Map<String, VersionRange> FEATURES = Map.of(
             FeaturesImage.METADATA_VERSION, new VersionRange(METADATA_VERSION, METADATA_VERSION),
             FeaturesImage.ELIGIBLE_LEADER_REPLICAS, new VersionRange((short) 0, ELIGIBLE_LEADER_REPLICAS),
             FeaturesImage.TRANSACTION_VERSION, new VersionRange((short) 0, TRANSACTION_VERSION),
-            FeaturesImage.GROUP_VERSION, new VersionRange((short) 0, GROUP_VERSION));
+            FeaturesImage.GROUP_VERSION, new VersionRange((short) 0, GROUP_VERSION),
+            FeaturesImage.STREAMS_VERSION, new VersionRange((short) 0, STREAMS_VERSION),
+            FeaturesImage.SHARE_VERSION, new VersionRange((short) 0, SHARE_VERSION));
 
     private static final int MEBIBYTE = 1 << 20;
+    private static final int SALT_BYTES = 25;
 
     private final NodeConfig config;
     private final long heapBytes;
@@ -92,7 +122,39 @@ final class BrokerSettings {
                 config.isSet(NetworkKeys.SOCKET_SEND_BUFFER_BYTES)
                         ? config.get(NetworkKeys.SOCKET_SEND_BUFFER_BYTES)
                         : -1,
-                config.get(NetworkKeys.SOCKET_LISTEN_BACKLOG_SIZE));
+                config.get(NetworkKeys.SOCKET_LISTEN_BACKLOG_SIZE),
+                new NetworkConfig.Strangers(
+                        config.get(SaslKeys.SERVER_MAX_RECEIVE_SIZE), config.get(MoldauKeys.LOGIN_TIMEOUT_MS)));
+    }
+
+    ClientQuotas clientQuotas(Supplier<ClientQuotasImage> quotas, Time time) {
+        return new ClientQuotas(
+                quotas,
+                time::nanoseconds,
+                config.get(QuotaKeys.QUOTA_WINDOW_NUM),
+                config.get(QuotaKeys.QUOTA_WINDOW_SIZE_SECONDS));
+    }
+
+    ConnectionRates connectionRates(ConfigResolver resolver, Supplier<MetadataImage> image, Executor lookups) {
+        return new ConnectionRates(
+                () -> resolver.ofBroker(
+                        NetworkKeys.MAX_CONNECTION_CREATION_RATE, image.get().configs()),
+                () -> image.get().quotas(),
+                lookups,
+                config.get(QuotaKeys.QUOTA_WINDOW_NUM),
+                config.get(QuotaKeys.QUOTA_WINDOW_SIZE_SECONDS));
+    }
+
+    ListenerLimits limits(String listener) {
+        ListenerSettings settings = config.listener(listener);
+        return new ListenerLimits(
+                settings.get(NetworkKeys.MAX_CONNECTIONS),
+                // What is set for the node is counted over all of its listeners.
+                settings.isOwn(NetworkKeys.MAX_CONNECTION_CREATION_RATE)
+                        ? settings.get(NetworkKeys.MAX_CONNECTION_CREATION_RATE)
+                        : ConnectionRates.UNLIMITED,
+                listener.equals(config.interBrokerListener())
+                        && config.listeners().size() > 1);
     }
 
     private static Map<String, Integer> perIpOverrides(String text) {
@@ -172,7 +234,45 @@ final class BrokerSettings {
                         FeaturesImage.METADATA_VERSION, METADATA_VERSION,
                         FeaturesImage.ELIGIBLE_LEADER_REPLICAS, ELIGIBLE_LEADER_REPLICAS,
                         FeaturesImage.TRANSACTION_VERSION, TRANSACTION_VERSION,
-                        FeaturesImage.GROUP_VERSION, GROUP_VERSION));
+                        FeaturesImage.GROUP_VERSION, GROUP_VERSION,
+                        FeaturesImage.STREAMS_VERSION, STREAMS_VERSION,
+                        FeaturesImage.SHARE_VERSION, SHARE_VERSION),
+                new ControllerSettings.MutationWindow(
+                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_NUM),
+                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS)));
+    }
+
+    /// What controllers know of logging in. Hashes passwords: some milliseconds for each initial user.
+    ///
+    /// @param random for salts
+    ControllerSettings.Logins logins(RandomGenerator random) {
+        return new ControllerSettings.Logins(
+                new TokenSettings(
+                        config.find(SaslKeys.TOKEN_SECRET_KEY),
+                        config.get(SaslKeys.TOKEN_MAX_LIFETIME_MS),
+                        config.get(SaslKeys.TOKEN_EXPIRY_TIME_MS),
+                        config.get(SaslKeys.TOKEN_EXPIRY_CHECK_INTERVAL_MS)),
+                InitialScramUser.parse(config.find(MoldauKeys.INITIAL_SCRAM_USERS)).stream()
+                        .map(user -> credential(user, random))
+                        .toList());
+    }
+
+    private static UserScramCredentialRecord credential(InitialScramUser user, RandomGenerator random) {
+        // As Kafka's tools make them: a salt of another look would tell strangers who was there first.
+        byte[] salt = new byte[SALT_BYTES];
+        for (int i = 0; i < salt.length; i++) {
+            salt[i] = (byte) Character.forDigit(random.nextInt(Character.MAX_RADIX), Character.MAX_RADIX);
+        }
+        ScramCredential credential = ScramCredential.of(
+                user.hash(), user.password().getBytes(StandardCharsets.UTF_8), salt, user.iterations());
+        return UserScramCredentialRecord.newBuilder()
+                .setName(user.name())
+                .setMechanism(user.hash().code())
+                .setSalt(ByteString.copyFrom(credential.salt()))
+                .setStoredKey(ByteString.copyFrom(credential.storedKey()))
+                .setServerKey(ByteString.copyFrom(credential.serverKey()))
+                .setIterations(credential.iterations())
+                .build();
     }
 
     BrokerTiming timing() {
@@ -201,7 +301,10 @@ final class BrokerSettings {
                                 config.get(GroupKeys.GROUP_CONSUMER_MIGRATION_POLICY)
                                         .toUpperCase(Locale.ROOT)),
                         config.get(GroupKeys.GROUP_CONSUMER_REGEX_REFRESH_INTERVAL_MS),
-                        ConsumerGroupConfig.DEFAULTS.regexMinRefreshIntervalMs()));
+                        ConsumerGroupConfig.DEFAULTS.regexMinRefreshIntervalMs()),
+                new ShareGroupConfig(
+                        config.get(GroupKeys.GROUP_SHARE_MAX_SIZE),
+                        config.get(GroupKeys.GROUP_SHARE_INITIALIZE_RETRY_INTERVAL_MS)));
     }
 
     TransactionCoordinatorConfig transactions() {
@@ -211,6 +314,14 @@ final class BrokerSettings {
                 config.get(TransactionKeys.TRANSACTIONAL_ID_EXPIRATION_MS),
                 config.get(TransactionKeys.REMOVE_EXPIRED_INTERVAL_MS),
                 TransactionCoordinatorConfig.DEFAULTS.maxTransactionalIds());
+    }
+
+    ShareCoordinatorConfig shares() {
+        return new ShareCoordinatorConfig(
+                config.get(ShareCoordinatorKeys.UPDATES_PER_SNAPSHOT),
+                config.get(ShareCoordinatorKeys.COLD_SNAPSHOT_INTERVAL_MS),
+                config.get(ShareCoordinatorKeys.STATE_TOPIC_PRUNE_INTERVAL_MS),
+                ShareCoordinatorConfig.DEFAULTS.maxStates());
     }
 
     Map<String, InternalTopic> internalTopics() {
@@ -228,7 +339,15 @@ final class BrokerSettings {
                         config.isSet(TransactionKeys.TRANSACTION_STATE_LOG_REPLICATION_FACTOR),
                         TransactionsTopic.configs(
                                 config.get(TransactionKeys.TRANSACTION_STATE_LOG_MIN_ISR),
-                                config.get(TransactionKeys.TRANSACTION_STATE_LOG_SEGMENT_BYTES))));
+                                config.get(TransactionKeys.TRANSACTION_STATE_LOG_SEGMENT_BYTES))),
+                ShareStateTopic.NAME,
+                new InternalTopic(
+                        config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS),
+                        config.get(ShareCoordinatorKeys.STATE_TOPIC_REPLICATION_FACTOR),
+                        config.isSet(ShareCoordinatorKeys.STATE_TOPIC_REPLICATION_FACTOR),
+                        ShareStateTopic.configs(
+                                config.get(ShareCoordinatorKeys.STATE_TOPIC_MIN_ISR),
+                                config.get(ShareCoordinatorKeys.STATE_TOPIC_SEGMENT_BYTES))));
     }
 
     /// Bytes of the newest records kept in memory.

@@ -12,20 +12,21 @@ import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.ClusterView;
-import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NettyServer;
-import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.Reachability;
+import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Timer;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.MetadataQuorumConfig;
 import io.moldau.metadata.MetadataQuorumNode;
 import io.moldau.metadata.channel.NodeToController;
+import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.LivenessProbe;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.quorum.MetadataQuorum;
@@ -51,6 +52,7 @@ final class ControllerRole implements AutoCloseable {
     private final NodeConfig config;
     private final BrokerSettings settings;
     private final NodeServices services;
+    private final ControllerMetrics events;
     private final List<ControllerAddress> bootstrap;
     private final CompletableFuture<DataDirectories> directories;
     private final CompletableFuture<PeerClients> peers = new CompletableFuture<>();
@@ -58,18 +60,21 @@ final class ControllerRole implements AutoCloseable {
     private final CompletableFuture<MetadataQuorumNode> quorum;
     private final NodeToController channel;
 
+    /// @param events of this controller while it is active
     /// @param bootstrap where the quorum is found, without this node
     /// @param directories to be completed by the node when it knows its cluster
     ControllerRole(
             NodeConfig config,
             BrokerSettings settings,
             NodeServices services,
+            ControllerMetrics events,
             ConfigResolver resolver,
             List<ControllerAddress> bootstrap,
             CompletableFuture<DataDirectories> directories) {
         this.config = config;
         this.settings = settings;
         this.services = services;
+        this.events = events;
         this.bootstrap = bootstrap;
         this.directories = directories;
         this.quorum = directories.thenApplyAsync(
@@ -91,6 +96,16 @@ final class ControllerRole implements AutoCloseable {
         return node == null ? null : node.quorum().state();
     }
 
+    /// The cluster whose metadata this node keeps, null if it keeps none yet.
+    static @Nullable String clusterIdOnDisk(NodeConfig config) {
+        try {
+            Uuid id = MetadataQuorumNode.clusterIdOf(config.metadataLogDir().resolve(METADATA_DIRECTORY));
+            return id == null ? null : id.toString();
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     /// Null as long as it is starting.
     @Nullable
     MetadataQuorum quorum() {
@@ -104,28 +119,24 @@ final class ControllerRole implements AutoCloseable {
     }
 
     /// Makes the server for the controller's listeners; they are bound and opened by the node.
-    ///
-    /// @param connections how this controller reaches other nodes
-    /// @param bound the node's listeners with the ports they got, filled as they are bound
-    NettyServer listen(
-            NetworkConfig network,
-            EventLoops loops,
-            AdminApis admin,
-            Controllers controllers,
-            PeerClients connections,
-            List<Endpoint> bound) {
-        peers.complete(connections);
-        RequestRouter router = admin.onController(
-                RequestRouter.builder().metrics(services.meters().requests()),
-                controllers::leaderId,
-                () -> known(bound));
+    NettyServer listen(NodeBase base) {
+        peers.complete(base.peers().controllers());
+        RequestRouter router = base.admin()
+                .onController(
+                        RequestRouter.builder().metrics(services.meters().requests()),
+                        base.controllers()::leaderId,
+                        () -> known(base.listeners().bound()));
         return new NettyServer(
-                network,
-                loops,
+                base.network(),
+                base.loops(),
                 router,
                 new ControllerRequests(
                         config.nodeId(), channel, raft(), this::clusterId, this::connectionEnded, services.time()),
-                services.meters().requests());
+                base.quotas(),
+                // Voters and brokers come here; they must not be kept waiting.
+                ConnectionRates.unlimited(),
+                services.meters().requests(),
+                base.access().access());
     }
 
     /// Messages of voters that come before this one has started find nobody: their senders ask again.
@@ -228,9 +239,10 @@ final class ControllerRole implements AutoCloseable {
                 Math.max(2, electionTimeout),
                 config.get(ClusterKeys.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
                 config.get(ClusterKeys.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS),
-                settings.controller(),
+                settings.controller().withLogins(settings.logins(services.random())),
                 Map.of());
         try {
+            DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir());
             return MetadataQuorumNode.start(
                     quorumConfig,
                     new MetadataQuorumNode.Services(
@@ -239,7 +251,7 @@ final class ControllerRole implements AutoCloseable {
                             new KnownConfigValidator(config),
                             resolver,
                             services.meters().quorum(),
-                            services.meters().controller(),
+                            events,
                             services.faults(),
                             probe(),
                             transport));

@@ -6,6 +6,8 @@ import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
 import io.moldau.broker.coordinator.transaction.TransactionMetrics;
 import io.moldau.broker.replica.ReplicaMetrics;
 import io.moldau.broker.request.RequestMetrics;
+import io.moldau.broker.sasl.LoginMetrics;
+import io.moldau.broker.telemetry.ClientMetricsReceiver;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
@@ -35,6 +37,8 @@ public record NodeServices(
         FaultHandler faults) {
 
     /// Those who count, each in its part of the node.
+    ///
+    /// @param clients gets what clients count
     public record Meters(
             RequestMetrics requests,
             LogMetrics logs,
@@ -43,7 +47,9 @@ public record NodeServices(
             CoordinatorMetrics coordinators,
             GroupEvents groups,
             TransactionMetrics transactions,
-            ReplicaMetrics replicas) {
+            ReplicaMetrics replicas,
+            LoginMetrics logins,
+            ClientMetricsReceiver clients) {
 
         /// Nothing is counted.
         public static final Meters NONE = new Meters(
@@ -54,7 +60,9 @@ public record NodeServices(
                 CoordinatorMetrics.NONE,
                 GroupEvents.NONE,
                 TransactionMetrics.NONE,
-                ReplicaMetrics.NONE);
+                ReplicaMetrics.NONE,
+                LoginMetrics.NONE,
+                ClientMetricsReceiver.NONE);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);

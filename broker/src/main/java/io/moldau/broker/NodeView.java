@@ -4,22 +4,28 @@ import io.moldau.broker.api.data.FetchSessions;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
+import io.moldau.broker.coordinator.share.ShareCoordinator;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.net.NetworkState;
 import io.moldau.broker.peer.PeerClients;
+import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.ReplicaMoves;
 import io.moldau.broker.replica.ReplicationThrottle;
+import io.moldau.broker.share.ShareSessions;
+import io.moldau.broker.tls.ListenerCertificates;
 import io.moldau.broker.transaction.TransactionVerification;
 import io.moldau.common.Endpoint;
 import io.moldau.common.time.Time;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,9 +43,14 @@ import org.jspecify.annotations.Nullable;
 /// @param activeController the node id as far as this one knows, -1 if it does not
 /// @param controller reaches the active controller
 /// @param peers reaches other brokers, on the listener [NodeConfig#interBrokerListener()]
+/// @param dialler reaches this node's own listeners as clients do
 /// @param quorum this node's member of the metadata quorum; null if it has none, or as long as that is starting
+/// @param spaces how much room there is in each directory the node writes to
+/// @param certificates in use for TLS, by listener
 /// @param serving whether the node serves clients: unfenced if it is a broker, a member of the quorum else
 /// @param stopping whether the node was told to stop
+/// @param clientQuotas what clients have used of their quotas here
+/// @param operators who may ask this node by other ways than Kafka's protocol
 /// @param broker null if this node is none
 public record NodeView(
         NodeConfig config,
@@ -53,14 +64,21 @@ public record NodeView(
         IntSupplier activeController,
         NodeToController controller,
         PeerClients peers,
+        Function<Endpoint, PeerClients> dialler,
         Supplier<@Nullable MetadataQuorum> quorum,
+        Supplier<List<DirectorySpace>> spaces,
         Supplier<NetworkState> network,
+        Supplier<List<ListenerCertificates.State>> certificates,
         BooleanSupplier serving,
         BooleanSupplier stopping,
+        ClientQuotas clientQuotas,
+        OperatorAccess operators,
         @Nullable Broker broker) {
 
     /// What a broker has besides.
     ///
+    /// @param shares coordinates the state of share groups
+    /// @param shareQuestions open ones to share coordinators, here and elsewhere
     /// @param epoch of its registration, -1 if it has none
     public record Broker(
             LogDirs logs,
@@ -68,7 +86,10 @@ public record NodeView(
             GroupCoordinator groups,
             TransactionCoordinator transactions,
             TransactionVerification verification,
+            ShareCoordinator shares,
+            IntSupplier shareQuestions,
             FetchSessions fetchSessions,
+            ShareSessions shareSessions,
             Throttles throttles,
             ReplicaMoves moves,
             LongSupplier epoch) {}

@@ -13,8 +13,10 @@ import io.moldau.broker.replica.AlterPartitionSender;
 import io.moldau.broker.replica.DirectoryAssignments;
 import io.moldau.broker.replica.Durability;
 import io.moldau.broker.replica.LeaderState;
+import io.moldau.broker.replica.LogRenewal;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.RecoveryGate;
 import io.moldau.broker.replica.ReplicaMetrics;
 import io.moldau.broker.replica.ReplicaMoves;
 import io.moldau.broker.replica.Replication;
@@ -27,6 +29,7 @@ import io.moldau.broker.replica.fetch.FetcherSettings;
 import io.moldau.broker.replica.fetch.PeerLeaderEndpoint;
 import io.moldau.broker.replica.fetch.ReplicaFetchers;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.time.Time;
@@ -40,6 +43,7 @@ import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
+import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +80,8 @@ final class Replicas implements AutoCloseable {
             FaultHandler faults,
             ReplicaMetrics metrics) {}
 
+    private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long MOST_BETWEEN_CHECKS_MS = 1000;
 
     private static final String RACK_AWARE = "RackAwareReplicaSelector";
@@ -91,6 +97,7 @@ final class Replicas implements AutoCloseable {
     private final ReplicationThrottle moveThrottle;
     private final ReplicaMoves moves;
     private final MoverThreads movers;
+    private volatile @Nullable LogRenewal renewal;
 
     Replicas(NodeConfig config, Services services) {
         this.config = config;
@@ -180,6 +187,11 @@ final class Replicas implements AutoCloseable {
     private record Brokers(Supplier<MetadataImage> image) implements LeaderState.Eligibility {
 
         @Override
+        public LeaderState.Eligibility of(TopicPartition partition) {
+            return new Followers(this, partition);
+        }
+
+        @Override
         public boolean isEligible(int brokerId, long brokerEpoch) {
             BrokerRegistration broker = image.get().cluster().broker(brokerId);
             return broker != null && broker.isActive() && broker.epoch() == brokerEpoch;
@@ -195,6 +207,38 @@ final class Replicas implements AutoCloseable {
         public boolean isUp(int brokerId) {
             BrokerRegistration broker = image.get().cluster().broker(brokerId);
             return broker != null && !broker.fenced();
+        }
+    }
+
+    /// One whose disk is full may never get on, and every write with acks=all would wait for it.
+    private record Followers(Brokers brokers, TopicPartition partition) implements LeaderState.Eligibility {
+
+        @Override
+        public boolean isEligible(int brokerId, long brokerEpoch) {
+            return brokers.isEligible(brokerId, brokerEpoch);
+        }
+
+        @Override
+        public boolean isStale(int brokerId, long brokerEpoch) {
+            return brokers.isStale(brokerId, brokerEpoch);
+        }
+
+        @Override
+        public boolean isUp(int brokerId) {
+            return brokers.isUp(brokerId);
+        }
+
+        @Override
+        public long lagLimitNanos(int brokerId, long maxLagNanos) {
+            MetadataImage now = brokers.image().get();
+            BrokerRegistration broker = now.cluster().broker(brokerId);
+            if (broker == null || broker.fullLogDirs().isEmpty()) {
+                return maxLagNanos;
+            }
+            PartitionRegistration registration = now.topics().partition(partition);
+            return registration == null || broker.hasRoom(registration.directory(brokerId))
+                    ? maxLagNanos
+                    : Math.min(maxLagNanos, LAG_WITHOUT_ROOM_NANOS);
         }
     }
 
@@ -281,9 +325,20 @@ final class Replicas implements AutoCloseable {
         return Math.clamp(config.get(ReplicationKeys.REPLICA_LAG_TIME_MAX_MS) / 2, 1, MOST_BETWEEN_CHECKS_MS);
     }
 
-    /// Has followers that lag too long proposed to leave the ISR.
+    /// Replicas whose log cannot be opened are copied again from now on.
+    ///
+    /// @param gate what the publishers are behind
+    void renewLogs(RecoveryGate gate) {
+        renewal = new LogRenewal(services.logs(), partitions, assignments, gate);
+    }
+
+    /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.
     void checkFollowers() {
         partitions.checkFollowers();
+        LogRenewal renewing = renewal;
+        if (renewing != null) {
+            renewing.look();
+        }
     }
 
     /// Stops following and proposing. The partitions go on serving until they are closed.

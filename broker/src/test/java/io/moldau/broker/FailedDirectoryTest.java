@@ -7,9 +7,11 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,9 +151,122 @@ class FailedDirectoryTest {
         }
     }
 
+    @Test
+    void aDirectoryThatCannotBeReadAtTheStartIsOfflineAndTheOthersServe() throws Exception {
+        int port = TestCluster.freePorts(1).getFirst();
+        Path good = data.resolve("good");
+        Path bad = data.resolve("bad");
+        String[] broker = {
+            "node.id",
+            "2",
+            "process.roles",
+            "broker",
+            "listeners",
+            "PLAINTEXT://127.0.0.1:0",
+            "controller.quorum.voters",
+            "1@127.0.0.1:" + port,
+            "log.dirs",
+            bad + "," + good
+        };
+        try (Node controller = start(
+                        services(new NioLogStorage(), faults),
+                        "node.id",
+                        "1",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + port,
+                        "controller.quorum.voters",
+                        "1@127.0.0.1:" + port,
+                        "log.dirs",
+                        data.resolve("one").toString());
+                Admin admin = Admin.create(Map.of("bootstrap.servers", address(controller)));
+                KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", address(controller), "acks", "all"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            List<Integer> lost;
+            List<Integer> kept;
+            List<TopicPartition> lostAlone;
+            try (Node whole = start(services(new NioLogStorage(), faults), broker)) {
+                Map<Integer, List<Integer>> both = new HashMap<>();
+                Map<Integer, List<Integer>> alone = new HashMap<>();
+                for (int i = 0; i < PARTITIONS; i++) {
+                    both.put(i, List.of(2, 1));
+                    alone.put(i, List.of(2));
+                }
+                admin.createTopics(List.of(new NewTopic("t", both), new NewTopic("alone", alone)))
+                        .all()
+                        .get();
+                produce(producer);
+                for (int i = 0; i < PARTITIONS; i++) {
+                    producer.send(new ProducerRecord<>("alone", i, null, "value"))
+                            .get();
+                }
+                await(() -> allAssigned(controller) && allAssigned(controller, "alone"));
+                lost = in(whole, bad);
+                kept = in(whole, good);
+                lostAlone = whole.logDirs().logs().stream()
+                        .filter(log -> log.logDir().equals(bad.toAbsolutePath().normalize()))
+                        .map(PartitionLog::topicPartition)
+                        .filter(partition -> partition.topic().equals("alone"))
+                        .toList();
+                assertThat(lost).isNotEmpty();
+                assertThat(lostAlone).isNotEmpty();
+            }
+
+            Path identity = bad.resolve("meta.properties");
+            Path aside = data.resolve("aside");
+            Files.move(identity, aside);
+            Files.createDirectory(identity);
+            try (Node half = start(services(new NioLogStorage(), faults), broker)) {
+                await(() -> kept.stream()
+                        .allMatch(it -> partition(controller, it).isr().contains(2)));
+                assertThat(Objects.requireNonNull(
+                                        controller.metadata().image().cluster().broker(2))
+                                .logDirs())
+                        .hasSize(1);
+                produce(producer);
+                assertThat(lost)
+                        .allSatisfy(it ->
+                                assertThat(partition(controller, it).isr()).containsExactly(1));
+                // Above all no empty log in the other directory.
+                assertThat(lostAlone)
+                        .allSatisfy(it -> assertThat(half.logDirs().get(it)).isNull());
+                var described = Objects.requireNonNull(admin.describeLogDirs(List.of(2))
+                        .allDescriptions()
+                        .get()
+                        .get(2));
+                assertThat(Objects.requireNonNull(described.get(bad.toString())).error())
+                        .isInstanceOf(KafkaStorageException.class);
+                assertThat(Objects.requireNonNull(described.get(good.toString()))
+                                .error())
+                        .isNull();
+            }
+
+            Files.delete(identity);
+            Files.move(aside, identity);
+            try (Node mended = start(services(new NioLogStorage(), faults), broker)) {
+                await(() -> lost.stream()
+                        .allMatch(it -> partition(controller, it).isr().contains(2)));
+                assertThat(in(mended, bad)).containsExactlyInAnyOrderElementsOf(lost);
+                for (TopicPartition it : lostAlone) {
+                    long offset = producer.send(new ProducerRecord<>("alone", it.partition(), null, "value"))
+                            .get()
+                            .offset();
+                    assertThat(offset).isEqualTo(1);
+                }
+            }
+            assertThat(faults.faults()).isEmpty();
+        }
+    }
+
     private static boolean allAssigned(Node node) {
+        return allAssigned(node, "t");
+    }
+
+    private static boolean allAssigned(Node node, String topic) {
         for (int i = 0; i < PARTITIONS; i++) {
-            if (partition(node, i).directory(2).equals(Uuid.ZERO)) {
+            var partition = node.metadata().image().topics().partition(new TopicPartition(topic, i));
+            if (Objects.requireNonNull(partition).directory(2).equals(Uuid.ZERO)) {
                 return false;
             }
         }

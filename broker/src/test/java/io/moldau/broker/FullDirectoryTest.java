@@ -7,10 +7,12 @@ import io.moldau.broker.api.data.BreakableStorage;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -20,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node whose disk runs full, as its clients see it.
@@ -85,6 +88,58 @@ class FullDirectoryTest {
             }
         }
         assertThat(faults.faults()).isEmpty();
+    }
+
+    private static final io.moldau.common.TopicPartition PARTITION = new io.moldau.common.TopicPartition("t", 0);
+
+    private static PartitionRegistration registration(TestCluster cluster) {
+        return Objects.requireNonNull(
+                cluster.node(3).metadata().image().topics().partition(PARTITION));
+    }
+
+    @Test
+    @Timeout(120)
+    void aReplicaWithSpaceLeadsUntilThePreferredOneHasSomeAgain() throws Exception {
+        var storage = new BreakableStorage();
+        try (var cluster = TestCluster.combined(data, 3).storage(1, storage)) {
+            for (int id = 1; id <= 3; id++) {
+                cluster.set(id, "leader.imbalance.check.interval.seconds", "1");
+                cluster.set(id, "moldau.storage.full.bytes", "1000000");
+                cluster.set(id, "moldau.storage.short.bytes", "2000000");
+            }
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                    var producer = producer(cluster.bootstrapServers(), 30_000)) {
+                admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(1, 2, 3)))))
+                        .all()
+                        .get();
+                producer.send(new ProducerRecord<>("t", "before")).get();
+
+                storage.leave(500_000);
+                while (cluster.node(1).logDirs().spaces().getFirst().level() != SpaceLevel.FULL) {
+                    TimeUnit.MILLISECONDS.sleep(5);
+                }
+                long offset = producer.send(new ProducerRecord<>("t", "goes on"))
+                        .get(10, TimeUnit.SECONDS)
+                        .offset();
+                assertThat(offset).isEqualTo(1);
+                var moved = registration(cluster);
+                assertThat(moved.leader()).isEqualTo(2);
+
+                // Several rounds of the balance, which would give it back.
+                long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+                while (System.nanoTime() < until) {
+                    producer.send(new ProducerRecord<>("t", "and on")).get(10, TimeUnit.SECONDS);
+                    assertThat(registration(cluster).leaderEpoch()).isEqualTo(moved.leaderEpoch());
+                }
+
+                storage.leave(50_000_000);
+                while (registration(cluster).leader() != 1) {
+                    producer.send(new ProducerRecord<>("t", "after")).get(10, TimeUnit.SECONDS);
+                }
+                assertThat(registration(cluster).leaderEpoch()).isEqualTo(moved.leaderEpoch() + 1);
+            }
+        }
     }
 
     private static KafkaProducer<String, String> producer(String servers, int deliveryMs) {

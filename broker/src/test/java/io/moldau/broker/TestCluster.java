@@ -3,9 +3,9 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 
 /// Several nodes in the test's process, each with its own directory, that know each other by real sockets.
 final class TestCluster implements AutoCloseable {
@@ -27,6 +28,7 @@ final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final Map<Integer, Map<String, String>> settings = new TreeMap<>();
     private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
+    private final Map<Integer, LogStorage> storages = new HashMap<>();
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
 
     TestCluster(Path directory) {
@@ -55,18 +57,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Ports that were free a moment ago: voters have to know each other's before they start.
-    static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
+    static List<Integer> freePorts(int count) {
+        return IntStream.range(0, count).mapToObj(i -> FreePorts.next()).toList();
     }
 
     TestCluster add(int id, String... keysAndValues) {
@@ -79,6 +71,17 @@ final class TestCluster implements AutoCloseable {
             own.put(keysAndValues[i], keysAndValues[i + 1]);
         }
         settings.put(id, own);
+        return this;
+    }
+
+    TestCluster set(int id, String key, String value) {
+        Objects.requireNonNull(settings.get(id)).put(key, value);
+        return this;
+    }
+
+    /// The node is to have this disk.
+    TestCluster storage(int id, LogStorage storage) {
+        storages.put(id, storage);
         return this;
     }
 
@@ -97,9 +100,11 @@ final class TestCluster implements AutoCloseable {
 
     /// Starts one and does not wait until it serves.
     Node begin(int id) {
+        NodeServices services = NodeServices.real().withFaults(faults);
+        LogStorage storage = storages.get(id);
         Node node = Node.start(
                 NodeConfig.fromProperties(Objects.requireNonNull(settings.get(id))),
-                NodeServices.real().withFaults(faults));
+                storage == null ? services : services.withStorage(storage));
         nodes.put(id, node);
         return node;
     }

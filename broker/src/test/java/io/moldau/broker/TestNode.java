@@ -6,6 +6,7 @@ import io.moldau.common.FaultHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// A whole node in the test's process, on ports of its own choice. Faults are kept and fail the test at the end.
@@ -44,6 +45,11 @@ public final class TestNode implements AutoCloseable {
 
     public Node node() {
         return node;
+    }
+
+    /// What would have ended a real process by now.
+    public List<FaultHandler.Recording.Fault> faults() {
+        return faults.faults();
     }
 
     /// What clients connect to.

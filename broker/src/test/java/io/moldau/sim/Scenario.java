@@ -74,7 +74,8 @@ record Scenario(
             GroupCoordinatorConfig.DEFAULTS.offsetsRetentionCheckIntervalMs(),
             GroupCoordinatorConfig.DEFAULTS.offsetCommitTimeoutMs(),
             GroupCoordinatorConfig.DEFAULTS.maxPendingMembers(),
-            GroupCoordinatorConfig.DEFAULTS.consumer());
+            GroupCoordinatorConfig.DEFAULTS.consumer(),
+            GroupCoordinatorConfig.DEFAULTS.share());
 
     static Scenario draw(SplittableRandom random) {
         boolean combined = random.nextInt(3) > 0;

@@ -290,7 +290,8 @@ final class SimulatedNode extends Machine {
                     500,
                     new ControllerSettings.LeaderBalance(true, 4_000),
                     LISTENER,
-                    FEATURES);
+                    FEATURES,
+                    ControllerSettings.MutationWindow.DEFAULTS);
             return new QuorumController(
                     id(),
                     CLUSTER,
@@ -440,9 +441,12 @@ final class SimulatedNode extends Machine {
                             ReadReplicas.LEADER_ONLY,
                             verification));
             routes.on(ApiKey.WRITE_TXN_MARKERS, WriteTxnMarkersRequestData.class, new WriteTxnMarkersHandler(markers));
-            GroupApis.register(routes, groups, cache::image);
+            GroupApis.register(routes, groups, groups::delete, cache::image);
             TransactionApis.register(
-                    routes, transactions, group -> new TopicPartition(OffsetsTopic.NAME, groups.partitionFor(group)));
+                    routes,
+                    transactions,
+                    cache::image,
+                    group -> new TopicPartition(OffsetsTopic.NAME, groups.partitionFor(group)));
             thread("maintenance")
                     .scheduleWithFixedDelay(
                             () -> logDirs.runMaintenance(milliseconds()), 500, 500, TimeUnit.MILLISECONDS);

@@ -1,7 +1,9 @@
 package io.moldau.sim;
 
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.RequestContext;
+import io.moldau.broker.request.Rights;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
@@ -64,6 +66,16 @@ final class SimulatedRequest implements RequestContext {
     @Override
     public String principal() {
         return "User:ANONYMOUS";
+    }
+
+    @Override
+    public ColdReadCredit coldReads() {
+        return new ColdReadCredit();
+    }
+
+    @Override
+    public Rights rights() {
+        return Rights.ALL;
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.moldau.log;
 
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
-import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// another, which nobody holds for long. Thread-safe.
 final class DoomedSegments {
 
-    /// Makes durable what the journal said of the log's start.
-    interface Settling {
-        void settle(long word) throws IOException;
-    }
-
     /// @param snapshot the producer snapshot that goes with it, under its own name; null if there
     ///     is none to go
     /// @param word what must be durable before its files are touched
@@ -30,41 +24,79 @@ final class DoomedSegments {
     /// @param snapshot under the name it has now
     private record Named(LogSegment segment, @Nullable Path snapshot, long deleteAtMs) {}
 
-    private final LogStorage storage;
+    private final LogHome home;
+    private final LogProducers producers;
+    private final LogSettings settings;
+    private final LogEnvironment environment;
     private final Object disk = new Object();
-    // Guarded by this.
-    private final ArrayDeque<Unnamed> unnamed = new ArrayDeque<>();
-    private final ArrayDeque<Named> named = new ArrayDeque<>();
+    // Guarded by this. Small, for most logs never have any.
+    private final ArrayDeque<Unnamed> unnamed = new ArrayDeque<>(1);
+    private final ArrayDeque<Named> named = new ArrayDeque<>(1);
     // Written under the lock.
     private volatile long nextMs = Long.MAX_VALUE;
     private volatile long nextDeletionMs = Long.MAX_VALUE;
     private volatile long bytes;
 
-    DoomedSegments(LogStorage storage) {
-        this.storage = storage;
+    DoomedSegments(LogHome home, LogProducers producers, LogSettings settings, LogEnvironment environment) {
+        this.home = home;
+        this.producers = producers;
+        this.settings = settings;
+        this.environment = environment;
     }
 
-    /// A segment whose files still have their names.
-    synchronized void addUnnamed(LogSegment segment, @Nullable Path snapshot, long deleteAtMs, long word) {
-        unnamed.add(new Unnamed(segment, snapshot, deleteAtMs, word));
-        changedBy(segment.sizeInBytes());
-    }
+    // ---- what the log does, under its lock
 
-    /// A segment whose files have been renamed; its snapshot is, now.
-    void add(LogSegment segment, @Nullable Path snapshot, long deleteAtMs) throws IOException {
-        var named = new Named(segment, renamed(snapshot), deleteAtMs);
+    /// Takes a segment whose files keep their names until [#work].
+    ///
+    /// @param word what the journal has to [LogHome#settle] first
+    void addLater(LogSegment segment, long nowMs, long word) {
+        var next = new Unnamed(
+                segment,
+                producers.letGoOfSnapshot(segment.baseOffset()),
+                nowMs + settings.config().fileDeleteDelayMs(),
+                word);
         synchronized (this) {
-            this.named.add(named);
+            unnamed.add(next);
             changedBy(segment.sizeInBytes());
         }
     }
 
+    /// Takes a segment, whose files are renamed now.
+    void add(LogSegment segment) throws IOException {
+        segment.markDeleted();
+        addRenamed(segment, true);
+    }
+
+    /// Takes a segment whose files have been renamed.
+    ///
+    /// @param withSnapshot whether the producer snapshot at its beginning goes with it
+    void addRenamed(LogSegment segment, boolean withSnapshot) throws IOException {
+        home.namesChanged();
+        var snapshot = withSnapshot ? producers.letGoOfSnapshot(segment.baseOffset()) : null;
+        long deleteAtMs = environment.time().milliseconds() + settings.config().fileDeleteDelayMs();
+        var next = new Named(segment, renamed(snapshot), deleteAtMs);
+        synchronized (this) {
+            named.add(next);
+            changedBy(segment.sizeInBytes());
+        }
+    }
+
+    /// Renames all that have their names still, before another segment gets one of them.
+    void renameAll() throws IOException {
+        synchronized (disk) {
+            boolean more = true;
+            while (more) {
+                more = renameNext();
+            }
+        }
+    }
+
     private @Nullable Path renamed(@Nullable Path snapshot) throws IOException {
-        if (snapshot == null || !storage.exists(snapshot)) {
+        if (snapshot == null || !environment.storage().exists(snapshot)) {
             return null;
         }
         var to = snapshot.resolveSibling(snapshot.getFileName() + SegmentFiles.DELETED);
-        storage.rename(snapshot, to);
+        environment.storage().rename(snapshot, to);
         return to;
     }
 
@@ -74,6 +106,8 @@ final class DoomedSegments {
         nextDeletionMs = first == null ? Long.MAX_VALUE : first.deleteAtMs();
         nextMs = unnamed.isEmpty() ? nextDeletionMs : Long.MIN_VALUE;
     }
+
+    // ---- the disk, without the log's lock
 
     /// Whether something is to be renamed or deleted now.
     boolean hasWork(long nowMs) {
@@ -93,26 +127,16 @@ final class DoomedSegments {
     /// Renames what has to be, then deletes what is due.
     ///
     /// @param mayGoOn asked before each segment
-    void work(long nowMs, BooleanSupplier mayGoOn, Settling settling) throws IOException {
+    void work(long nowMs, BooleanSupplier mayGoOn) throws IOException {
         boolean more = hasWork(nowMs);
         while (more && mayGoOn.getAsBoolean()) {
             synchronized (disk) {
-                more = renameNext(settling) || deleteNext(nowMs);
+                more = renameNext() || deleteNext(nowMs);
             }
         }
     }
 
-    /// Renames all that have their names still.
-    void renameAll(Settling settling) throws IOException {
-        synchronized (disk) {
-            boolean more = true;
-            while (more) {
-                more = renameNext(settling);
-            }
-        }
-    }
-
-    private boolean renameNext(Settling settling) throws IOException {
+    private boolean renameNext() throws IOException {
         Unnamed next;
         synchronized (this) {
             next = unnamed.peekFirst();
@@ -120,7 +144,7 @@ final class DoomedSegments {
         if (next == null) {
             return false;
         }
-        settling.settle(next.word());
+        home.settle(next.word());
         next.segment().markDeleted();
         var snapshot = renamed(next.snapshot());
         synchronized (this) {
@@ -143,7 +167,7 @@ final class DoomedSegments {
         }
         next.segment().deleteFiles();
         if (next.snapshot() != null) {
-            storage.delete(next.snapshot());
+            environment.storage().delete(next.snapshot());
         }
         return true;
     }

@@ -320,10 +320,8 @@ public final class FutureLog {
         while (batches.tryNext() == RecordBatches.Step.BATCH) {
             var batch = batches.batch();
             part.copy.index(
-                    batch.lastOffset(),
-                    batch.maxTimestamp(),
+                    batch,
                     from + batches.nextPosition() - batch.sizeInBytes(),
-                    batch.sizeInBytes(),
                     log.config().indexIntervalBytes());
             endOffset = Math.max(endOffset, batch.nextOffset());
         }

@@ -26,4 +26,15 @@ public record LogView(
     public long lastStableOffset(long highWatermark) {
         return Math.min(firstUnstableOffset, highWatermark);
     }
+
+    LogView withLatestEpoch(int epoch) {
+        return new LogView(
+                logStartOffset,
+                logEndOffset,
+                recoveryPoint,
+                epoch,
+                firstUnstableOffset,
+                sizeInBytes,
+                activeSegmentBaseOffset);
+    }
 }

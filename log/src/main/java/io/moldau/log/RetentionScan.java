@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,33 +22,36 @@ final class RetentionScan {
     private final LogStorage storage;
     private final TopicPartition partition;
     private long warnedOf = -1;
-    private volatile boolean heldByFuture;
+    private volatile @Nullable HeldRetention held;
 
     RetentionScan(LogStorage storage, TopicPartition partition) {
         this.storage = storage;
         this.partition = partition;
     }
 
-    /// Whether the last look found that records from the future keep segments that are old
-    /// otherwise.
-    boolean isHeldByFuture() {
-        return heldByFuture;
+    /// The record from the future that keeps segments that are old otherwise, as the last look found; null if there is
+    /// none.
+    @Nullable
+    HeldRetention held() {
+        return held;
     }
 
     /// How many of the oldest segments may go.
-    int deletable(LogSegment[] segments, LogView view, LogConfig config, long highWatermark, long nowMs)
-            throws IOException {
+    int deletable(LogState log, LogConfig config, long highWatermark, long nowMs) throws IOException {
         var policy = new RetentionPolicy(
                 config.retentionMs(), config.retentionBytes(), config.delete(), config.timestampAfterMaxMs());
+        var segments = log.segments();
         var seen = new ArrayList<SeenSegment>(segments.length);
         for (int i = 0; i < segments.length; i++) {
-            long end = i + 1 < segments.length ? segments[i + 1].baseOffset() : view.logEndOffset();
-            seen.add(new SeenSegment(segments[i], end));
+            seen.add(new SeenSegment(segments[i], log.endOf(i)));
         }
-        var verdict = policy.judge(seen, view.logStartOffset(), highWatermark, nowMs);
-        heldByFuture = verdict.ahead() >= 0;
-        if (verdict.ahead() >= 0) {
-            warn(segments[verdict.ahead()], nowMs);
+        var verdict = policy.judge(seen, log.view().logStartOffset(), highWatermark, nowMs);
+        if (verdict.ahead() < 0) {
+            held = null;
+        } else {
+            var segment = segments[verdict.ahead()];
+            held = new HeldRetention(segment.path(), segment.peekMaxTimestamp());
+            warn(segment, nowMs);
         }
         return verdict.deletable();
     }

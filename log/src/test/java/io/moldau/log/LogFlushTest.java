@@ -8,6 +8,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.ScratchBuffers;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@StagesFaults
 class LogFlushTest {
 
     private static final Path LOG_DIR = Path.of("/data");

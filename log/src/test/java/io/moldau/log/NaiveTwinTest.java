@@ -10,6 +10,7 @@ import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.RandomBatches;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The log beside one that is nothing but a list of batches, through random histories with rolls, truncations,
 /// DeleteRecords, retention, clean stops and kills.
+@StagesFaults
 class NaiveTwinTest {
 
     private static final Path DIRECTORY = Path.of("/data");

@@ -17,6 +17,7 @@ import io.moldau.wire.record.TimestampType;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -260,17 +261,45 @@ class PartitionLogTest {
                 .hasSize(500);
     }
 
+    /// What a batch holds is not kept in memory to find out that it is too much.
+    @Test
+    void refusesWhatIsTooLargeOnceItIsDecompressed() {
+        fixture.config(
+                LogConfig.DEFAULTS.toBuilder().compression(Compression.NONE).build());
+        var bomb = new BatchBuilder().compression(Compression.ZSTD);
+        for (int i = 0; i < 64; i++) {
+            bomb.append(1000, null, new byte[1 << 20]);
+        }
+        assertThat(rejection(bomb.build())).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(fixture.append(fixture.batch(20, Compression.ZSTD))).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    @Test
+    void refusesWronglyNumberedRecordsThatGetAnotherCodec() {
+        fixture.config(
+                LogConfig.DEFAULTS.toBuilder().compression(Compression.LZ4).build());
+        ByteBuffer batch = new BatchBuilder()
+                .compression(Compression.GZIP)
+                .appendAt(0, 1000, null, null, List.of())
+                .appendAt(5, 1000, null, null, List.of())
+                .build();
+        batch.putInt(RecordBatch.LAST_OFFSET_DELTA_OFFSET, 1);
+        batch.putInt(RecordBatch.CRC_OFFSET, (int) RecordBatch.at(batch).computeCrc());
+        assertThat(rejection(batch)).isEqualTo(Errors.INVALID_RECORD);
+    }
+
+    /// As many as a client may have in flight at two leaders, the one before and this one.
     @Test
     void answersRepeatedBatchesWithTheirFirstOffset() {
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < 11; i++) {
             fixture.append(fixture.producerBatch(9, 0, i * 2, 2));
         }
-        for (int i = 1; i < 6; i++) {
+        for (int i = 1; i < 11; i++) {
             assertThat(fixture.append(fixture.producerBatch(9, 0, i * 2, 2)))
                     .isEqualTo(new AppendOutcome.Duplicate(i * 2, i * 2 + 1, -1, 0));
         }
         assertThat(rejection(fixture.producerBatch(9, 0, 0, 2))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(rejection(fixture.producerBatch(9, 0, 13, 2))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(rejection(fixture.producerBatch(9, 0, 23, 2))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(rejection(fixture.producerBatch(9, 1, 5, 2))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(fixture.append(fixture.producerBatch(9, 1, 0, 2))).isInstanceOf(AppendOutcome.Appended.class);
         assertThat(rejection(fixture.producerBatch(9, 0, 12, 2))).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);

@@ -28,6 +28,7 @@ import io.moldau.metadata.quorum.ratis.RatisQuorumConfig;
 import io.moldau.metadata.quorum.transport.RaftRequests;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The controller role of a node: a member of the metadata quorum, the controller that is active while it leads, and
-/// the
-/// service from which brokers get the log.
+/// The controller role of a node: a member of the metadata quorum, the controller that is active while it leads,
+/// and the service from which brokers get the log.
 ///
 /// Threads: one for the controller, one for the fetch service, one for maintenance, and Ratis' own.
 public final class MetadataQuorumNode implements AutoCloseable {
@@ -123,6 +123,13 @@ public final class MetadataQuorumNode implements AutoCloseable {
         this.local = local;
         this.config = config;
         this.services = services;
+    }
+
+    /// The cluster whose metadata log is in the directory, null if there is none. Changes nothing.
+    ///
+    /// @throws IOException if the directory is damaged
+    public static @Nullable Uuid clusterIdOf(Path directory) throws IOException {
+        return QuorumDirectory.clusterIdOf(directory);
     }
 
     /// Starts everything. Does not wait for a leader.
@@ -208,9 +215,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 config.raftProperties());
     }
 
-    /// A node that is to find its quorum elsewhere never begins one of its own: whether it is a voter is in its log.
-    /// One
-    /// that knows nobody else is the first.
+    /// A node that is to find its quorum elsewhere never begins one of its own: whether it is a voter is in its
+    /// log. One that knows nobody else is the first.
     private static List<Voter> firstVoters(MetadataQuorumConfig config, Voter self) {
         if (!config.voters().isEmpty()) {
             return config.voters();

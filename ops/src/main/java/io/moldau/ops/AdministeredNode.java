@@ -24,9 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /// A node with its metrics and its admin listener, as `moldau start` runs it.
 ///
-/// The listener is bound while the node starts, so that it costs the start nothing and says early that the node lives.
-/// It
-/// goes last, so that it says to the end that the node is not ready any more.
+/// The listener is bound while the node starts, so that it costs the start nothing and says early that the node
+/// lives. It goes last, so that it says to the end that the node is not ready any more.
 public final class AdministeredNode implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdministeredNode.class);

@@ -15,6 +15,7 @@ import java.util.Properties;
 public final class NodeSettings {
 
     private static final String LOG_DIRS = "log.dirs";
+    private static final String JAAS_CONFIG = "sasl.jaas.config";
     private static final Path DEFAULT_DATA = Path.of("data");
 
     private NodeSettings() {}
@@ -33,6 +34,9 @@ public final class NodeSettings {
         arguments.config().ifPresent(file -> settings.putAll(read(file)));
         settings.putAll(EnvironmentSettings.of(environment));
         settings.putAll(arguments.overrides());
+        if (!settings.containsKey(JAAS_CONFIG)) {
+            LoginSection.ofThisProcess().ifPresent(modules -> settings.put(JAAS_CONFIG, modules));
+        }
         arguments.data().ifPresent(data -> settings.put(LOG_DIRS, absolute(data)));
         if (!settings.containsKey(LOG_DIRS) && !settings.containsKey("log.dir")) {
             settings.put(LOG_DIRS, absolute(DEFAULT_DATA));

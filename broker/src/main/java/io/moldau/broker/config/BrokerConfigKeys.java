@@ -22,9 +22,13 @@ public final class BrokerConfigKeys {
             new Area("Log", LogKeys.ALL),
             new Area("Fetch and replication", ReplicationKeys.ALL),
             new Area("Groups", GroupKeys.ALL),
+            new Area("Share coordinators", ShareCoordinatorKeys.ALL),
             new Area("Transactions", TransactionKeys.ALL),
             new Area("Quotas", QuotaKeys.ALL),
             new Area("Security", SecurityKeys.ALL),
+            new Area("Access", AuthorizerKeys.ALL),
+            new Area("SASL and delegation tokens", SaslKeys.ALL),
+            new Area("TLS", TlsKeys.ALL),
             new Area("Observation", ObservationKeys.ALL),
             new Area("Tiered storage", TieredStorageKeys.ALL),
             new Area("Moldau's own", MoldauKeys.ALL));

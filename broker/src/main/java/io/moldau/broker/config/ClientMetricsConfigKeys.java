@@ -1,43 +1,51 @@
 package io.moldau.broker.config;
 
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
 import io.moldau.common.config.ConfigType;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /// Keys of a client metrics subscription (KIP-714).
 public final class ClientMetricsConfigKeys {
 
-    private static final Set<String> SELECTORS = Set.of(
-            "client_instance_id",
-            "client_id",
-            "client_software_name",
-            "client_software_version",
-            "client_source_address",
-            "client_source_port");
+    public static final String INSTANCE_ID = "client_instance_id";
+    public static final String CLIENT_ID = "client_id";
+    public static final String SOFTWARE_NAME = "client_software_name";
+    public static final String SOFTWARE_VERSION = "client_software_version";
+    public static final String SOURCE_ADDRESS = "client_source_address";
+    public static final String SOURCE_PORT = "client_source_port";
 
-    static final ConfigKey<Integer> INTERVAL_MS = ConfigKey.of("interval.ms", ConfigType.intBetween(100, 3_600_000))
+    private static final Set<String> SELECTORS =
+            Set.of(INSTANCE_ID, CLIENT_ID, SOFTWARE_NAME, SOFTWARE_VERSION, SOURCE_ADDRESS, SOURCE_PORT);
+
+    public static final ConfigKey<Integer> INTERVAL_MS = ConfigKey.of(
+                    "interval.ms", ConfigType.intBetween(100, 3_600_000))
             .defaultTo(300_000)
             .describedAs("How often matching clients push their metrics.");
 
-    static final ConfigKey<List<String>> MATCH = ConfigKey.of(
+    public static final ConfigKey<List<String>> MATCH = ConfigKey.of(
                     "match",
                     ConfigType.list().checked(ClientMetricsConfigKeys::selectors, "selector=regular expression pairs"))
             .defaultTo(List.of())
-            .describedAs("Which clients the subscription is for; empty for all.");
+            .describedAs("Which clients the subscription is for, as pairs of what is looked at and an expression that"
+                    + " must match all of it: `client_id=app-.*`. Also `client_instance_id`, `client_software_name`,"
+                    + " `client_software_version`, `client_source_address` and `client_source_port`. Empty for all"
+                    + " clients.");
 
-    static final ConfigKey<List<String>> METRICS = ConfigKey.of("metrics", ConfigType.list())
+    public static final ConfigKey<List<String>> METRICS = ConfigKey.of("metrics", ConfigType.list())
             .defaultTo(List.of())
-            .describedAs("Prefixes of the metrics wanted; `*` for all.");
+            .describedAs("Prefixes of the metrics wanted, such as `org.apache.kafka.producer.`; `*` for all.");
 
     /// In the order of the documentation.
     static final List<KnownKey> ALL = List.of(
-            KnownKey.accepted(INTERVAL_MS, Reasons.TELEMETRY).clusterWide(),
-            KnownKey.accepted(MATCH, Reasons.TELEMETRY).clusterWide(),
-            KnownKey.accepted(METRICS, Reasons.TELEMETRY).clusterWide());
+            KnownKey.used(INTERVAL_MS).clusterWide(),
+            KnownKey.used(MATCH).clusterWide(),
+            KnownKey.used(METRICS).clusterWide());
 
     public static final ConfigSchema SCHEMA = KnownKey.schema(ALL);
 
@@ -53,9 +61,22 @@ public final class ClientMetricsConfigKeys {
             try {
                 Pattern.compile(pair.substring(equals + 1).strip());
             } catch (PatternSyntaxException e) {
-                return "'" + pair + "' has no valid regular expression: " + e.getDescription();
+                return "'" + pair + "' has no valid regular expression of RE2: " + e.getDescription();
             }
         }
         return "";
+    }
+
+    /// The expressions of a valid [#MATCH], by selector. RE2 matches in time that grows with the text only: clients
+    /// choose their names themselves.
+    public static Map<String, Pattern> expressions(List<String> match) {
+        Map<String, Pattern> expressions = new LinkedHashMap<>();
+        for (String pair : match) {
+            int equals = pair.indexOf('=');
+            expressions.put(
+                    pair.substring(0, equals).strip(),
+                    Pattern.compile(pair.substring(equals + 1).strip()));
+        }
+        return expressions;
     }
 }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,28 @@ public final class ConfigResolver implements TopicConfigDescriber {
                 described.add(describe(known.key(), synonyms, !known.isDynamic()));
             }
         }
+        describeListeners(dynamic, described);
         return described;
+    }
+
+    /// What single listeners have of their own.
+    private void describeListeners(Dynamic dynamic, List<DescribedConfig> into) {
+        Set<String> names = new TreeSet<>(node.ofListeners().keySet());
+        dynamic.ofBroker().keySet().stream()
+                .filter(name -> name.startsWith(ListenerSettings.PREFIX))
+                .forEach(names::add);
+        for (String name : names) {
+            KnownKey known = BrokerConfigKeys.find(ListenerSettings.key(name));
+            if (known != null) {
+                ConfigKey<?> key = ConfigKey.of(name, known.key().type())
+                        .importance(known.key().importance())
+                        .describedAs(known.key().documentation());
+                List<Synonym> synonyms = new ArrayList<>();
+                add(synonyms, key, name, dynamic.ofBroker().get(name), ConfigSource.DYNAMIC_BROKER_CONFIG);
+                add(synonyms, key, name, node.ofListeners().get(name), ConfigSource.STATIC_BROKER_CONFIG);
+                into.add(describe(key, synonyms, !known.isDynamic()));
+            }
+        }
     }
 
     /// The settings all brokers share that were set while they ran.
@@ -210,14 +233,26 @@ public final class ConfigResolver implements TopicConfigDescriber {
     /// A group's setting in effect: its own as far as brokers allow it by now, else the one of the brokers (KIP-848).
     ///
     /// @param key of [GroupConfigKeys], with a key of brokers that stands in for it
-    public int ofGroup(ConfigKey<Integer> key, String group, ConfigurationsImage configs) {
+    public <T> T ofGroup(ConfigKey<T> key, String group, ConfigurationsImage configs) {
         String own = configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group))
                 .get(key.name());
         if (own != null) {
-            return Math.toIntExact(GroupLimits.of(key.name(), node).clamp(key.parse(own)));
+            T value = key.parse(own);
+            return value instanceof Number number
+                    ? key.parse(Long.toString(GroupLimits.of(key.name(), node).clamp(number.longValue())))
+                    : value;
         }
         String value = setForBroker(key.synonyms().getFirst(), dynamic(configs));
         return value == null ? Objects.requireNonNull(key.defaultValue(), key.name()) : key.parse(value);
+    }
+
+    /// A setting that only groups have: the group's own, else the default.
+    ///
+    /// @param key of [GroupConfigKeys], without one of brokers that stands in for it
+    public <T> T ofGroupAlone(ConfigKey<T> key, String group, ConfigurationsImage configs) {
+        String own = configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group))
+                .get(key.name());
+        return Objects.requireNonNull(own == null ? key.defaultValue() : key.parse(own), key.name());
     }
 
     private static @Nullable Compression compression(String name) {

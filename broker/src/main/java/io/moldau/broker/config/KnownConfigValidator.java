@@ -67,6 +67,12 @@ public final class KnownConfigValidator implements ConfigValidator {
         return known.defaultText();
     }
 
+    /// Whether nobody may be told the setting's value: a password, or what is not known.
+    public static boolean isSecret(ConfigResource.Type type, String name) {
+        ConfigKey<?> known = key(type, name);
+        return type != ConfigResource.Type.BROKER_LOGGER && (known == null || known.isSensitive());
+    }
+
     private static @Nullable ConfigKey<?> key(ConfigResource.Type type, String name) {
         return switch (type) {
             case TOPIC -> TopicConfigKeys.SCHEMA.key(name);
@@ -100,19 +106,27 @@ public final class KnownConfigValidator implements ConfigValidator {
     private static @Nullable ApiError broker(String broker, Map<String, String> overrides) {
         List<String> fixed = new ArrayList<>();
         List<String> perBroker = new ArrayList<>();
+        List<String> perListener = new ArrayList<>();
         for (Map.Entry<String, String> override : overrides.entrySet()) {
             String name = override.getKey();
-            KnownKey known = BrokerConfigKeys.find(name);
-            if (known == null) {
-                if (name.startsWith("listener.name.")) {
-                    return invalid("Configuration " + name + ": settings of a single listener are not built yet.");
+            boolean ofListener = name.startsWith(ListenerSettings.PREFIX);
+            KnownKey known = BrokerConfigKeys.find(ofListener ? ListenerSettings.key(name) : name);
+            if (ofListener) {
+                try {
+                    ListenerSettings.check(name, override.getValue());
+                } catch (ConfigException e) {
+                    return new ApiError(Errors.INVALID_REQUEST, e.getMessage());
                 }
+            }
+            if (known == null) {
                 return invalid(BrokerConfigKeys.SCHEMA.unknown(name).getMessage());
             }
             if (!known.isDynamic()) {
                 fixed.add(name);
             } else if (broker.isEmpty() && known.update() == KnownKey.Update.PER_BROKER) {
                 perBroker.add(name);
+            } else if (!ofListener && TlsKeys.ALL.contains(known)) {
+                perListener.add(name);
             } else {
                 ApiError error = checkValue(known, override.getValue(), Errors.INVALID_REQUEST);
                 if (error != null) {
@@ -125,6 +139,12 @@ public final class KnownConfigValidator implements ConfigValidator {
                     Errors.INVALID_REQUEST,
                     "Cannot update these configs dynamically: " + fixed
                             + ". Set them in the node's configuration and restart it.");
+        }
+        if (!perListener.isEmpty()) {
+            return new ApiError(
+                    Errors.INVALID_REQUEST,
+                    "These security configs can be dynamically updated only per-listener using the listener prefix: "
+                            + perListener + ". Write listener.name.NAME.KEY.");
         }
         if (!perBroker.isEmpty()) {
             return new ApiError(

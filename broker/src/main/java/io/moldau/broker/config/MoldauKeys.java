@@ -23,9 +23,9 @@ public final class MoldauKeys {
                     ConfigType.string().checked(NodeConfig::reasonAgainstClusterId, "22 characters of URL-safe base64"))
             .importance(LOW)
             .describedAs(
-                    "Id of the cluster this node belongs to. Unset, the data directory's word counts; a node without "
-                            + "a past asks the controllers, a node alone draws one, and the first voters of a cluster derive "
-                            + "one from `controller.quorum.voters`.");
+                    "Id of the cluster this node belongs to. Unset, the data directory's word counts; a node without a"
+                            + " past asks the controllers, a node alone draws one, and the first voters of a cluster"
+                            + " derive one from `controller.quorum.voters`.");
 
     public static final ConfigKey<String> PRODUCE_VALIDATION = ConfigKey.of(
                     "moldau.produce.validation", ConfigType.oneOf("header", "full"))
@@ -53,8 +53,7 @@ public final class MoldauKeys {
             .defaultTo("http://127.0.0.1:9644")
             .describedAs("Where metrics, health, the console and the HTTP interface behind it are. Left unset, a free "
                     + "port is taken if this one is in use, and the log says which; set, a port in use stops the "
-                    + "start. Port 0 takes a free one. Bound beyond loopback, it shows metrics and health to "
-                    + "everybody, the rest to those with `admin.token`.");
+                    + "start. Port 0 takes a free one. Metrics and health are for everybody who reaches it.");
 
     public static final ConfigKey<String> ADMIN_TOKEN = ConfigKey.of(
                     "admin.token",
@@ -66,9 +65,16 @@ public final class MoldauKeys {
                                     "empty, or " + SHORTEST_TOKEN + " characters and more"))
             .defaultTo("")
             .describedAs(
-                    "What a browser's login (any name, this as the password) or a script's `Authorization: Bearer` "
-                            + "has to say to see the console and `/api/`. Empty, those are for this machine only, and need no "
-                            + "login.");
+                    "What a browser's login (any name, this as the password) or a script's `Authorization: Bearer` says"
+                            + " to see all of the console and `/api/`. Empty, the users of the listeners log in there; where"
+                            + " there are none, it is for this machine only, without a login.");
+
+    public static final ConfigKey<List<String>> ALLOW_ANONYMOUS_LISTENERS = ConfigKey.of(
+                    "moldau.allow.anonymous.listeners", ConfigType.list())
+            .defaultTo(List.of())
+            .describedAs("Names of listeners that let in everybody from other machines, without a login or a"
+                    + " certificate; `admin.listener` stands for that one without `admin.token` and users. One that does so and"
+                    + " is not named here stops the start. Listeners on loopback need no mention.");
 
     public static final ConfigKey<Integer> METRICS_PARTITIONS = ConfigKey.of(
                     "moldau.metrics.max.partitions", ConfigType.intAtLeast(0))
@@ -87,11 +93,31 @@ public final class MoldauKeys {
             .defaultTo(1_000)
             .describedAs("How many groups of this node's coordinator have metrics of their own; 0 for none.");
 
+    public static final ConfigKey<Integer> METRICS_QUOTAS = ConfigKey.of(
+                    "moldau.metrics.max.quotas", ConfigType.intAtLeast(0))
+            .defaultTo(200)
+            .importance(LOW)
+            .describedAs(
+                    "How many quotas of clients have metrics of their own: those that held back somebody most often; "
+                            + "0 for none.");
+
     public static final ConfigKey<Integer> METRICS_GROUP_PARTITIONS = ConfigKey.of(
                     "moldau.metrics.max.group.partitions", ConfigType.intAtLeast(0))
             .defaultTo(20_000)
             .importance(LOW)
             .describedAs("For how many partitions of groups, over all groups, lag is told.");
+
+    public static final ConfigKey<Integer> METRICS_CLIENTS = ConfigKey.of(
+                    "moldau.metrics.max.clients", ConfigType.intAtLeast(0))
+            .defaultTo(1_000)
+            .importance(LOW)
+            .describedAs("How many clients are told with the metrics they push (KIP-714); 0 for none.");
+
+    public static final ConfigKey<Integer> METRICS_CLIENT_SERIES = ConfigKey.of(
+                    "moldau.metrics.max.client.series", ConfigType.intAtLeast(0))
+            .defaultTo(10_000)
+            .importance(LOW)
+            .describedAs("How many series all of these have together; one client has at most a tenth.");
 
     public static final ConfigKey<Long> STORAGE_SHORT_BYTES = ConfigKey.of(
                     "moldau.storage.short.bytes", ConfigType.longAtLeast(-1L))
@@ -103,26 +129,27 @@ public final class MoldauKeys {
     public static final ConfigKey<Long> STORAGE_FULL_BYTES = ConfigKey.of(
                     "moldau.storage.full.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
-            .describedAs("With less than this free its partitions take no records of clients, who get "
-                    + "KAFKA_STORAGE_ERROR and try again; everything else goes on. -1 takes a twentieth of the disk, at "
-                    + "most 1 GiB; 0 refuses only what the disk refuses.");
+            .describedAs("With less than this free its partitions take no records of clients, who get"
+                    + " KAFKA_STORAGE_ERROR and try again; everything else goes on. -1 takes a twentieth of"
+                    + " the disk, at most 1 GiB; 0 refuses only what the disk refuses.");
 
     public static final ConfigKey<Long> STORAGE_RESERVE_BYTES = ConfigKey.of(
                     "moldau.storage.reserve.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
             .importance(LOW)
             .describedAs(
-                    "Room kept ahead where logs and metadata are, as the file `.moldau-reserve`, and given up when "
-                            + "nothing else is free, so that the node can write what it must. -1 takes a 32nd of the "
+                    "Room kept ahead where logs and metadata are, as files named `.moldau-reserve`, and given up when "
+                            + "nothing else is free, so that the node can write what it must; the last quarter is for "
+                            + "a start on a full disk. -1 takes a 32nd of the "
                             + "disk, at most 8 MiB; 0 keeps none.");
 
     public static final ConfigKey<String> DURABILITY = ConfigKey.of(
                     "moldau.durability", ConfigType.oneOf("replicated", "flushed"))
             .defaultTo("replicated")
-            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all "
-                    + "in-sync replicas have it, as in Kafka; `flushed`, when all of them have forced "
-                    + "it to the disk, so that it survives a power cut. A topic can say otherwise. Set it "
-                    + "alike on brokers and controllers, or for the cluster while it runs.");
+            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all"
+                    + " in-sync replicas have it, as in Kafka; `flushed`, when all of them have forced it to"
+                    + " the disk, so that it survives a power cut. With acks=1 the answer comes when the"
+                    + " leader has it in its log. Set it alike on brokers and controllers.");
 
     public static final ConfigKey<Integer> FLUSH_THREADS = ConfigKey.of(
                     "moldau.flush.threads.per.data.dir", ConfigType.intBetween(1, 64))
@@ -161,6 +188,18 @@ public final class MoldauKeys {
             .importance(LOW)
             .describedAs("How long after the beginning of one such pass over all logs the next one begins.");
 
+    public static final ConfigKey<Long> LOGIN_TIMEOUT_MS = ConfigKey.of(
+                    "moldau.login.timeout.ms", ConfigType.longAtLeast(1))
+            .defaultTo(30_000L)
+            .importance(LOW)
+            .describedAs("How long a client may take to log in before its connection is closed.");
+
+    public static final ConfigKey<String> INITIAL_SCRAM_USERS = ConfigKey.of(
+                    "moldau.initial.scram.users", ConfigType.password())
+            .describedAs("Users that a new cluster has from its first moment, in the form of `kafka-storage format "
+                    + "--add-scram`: `SCRAM-SHA-512=[name=alice,password=...]`, several separated by `;`. The first "
+                    + "active controller writes them; later it is ignored.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(CLUSTER_ID),
@@ -172,10 +211,16 @@ public final class MoldauKeys {
             KnownKey.used(TAIL_CACHE_PARTITION_BYTES),
             KnownKey.used(ADMIN_LISTENER),
             KnownKey.used(ADMIN_TOKEN),
+            KnownKey.used(ALLOW_ANONYMOUS_LISTENERS),
+            KnownKey.used(LOGIN_TIMEOUT_MS),
+            KnownKey.used(INITIAL_SCRAM_USERS),
             KnownKey.used(METRICS_PARTITIONS),
             KnownKey.used(METRICS_TOPICS),
             KnownKey.used(METRICS_GROUPS),
             KnownKey.used(METRICS_GROUP_PARTITIONS),
+            KnownKey.used(METRICS_QUOTAS),
+            KnownKey.used(METRICS_CLIENTS),
+            KnownKey.used(METRICS_CLIENT_SERIES),
             KnownKey.used(STORAGE_SHORT_BYTES).clusterWide(),
             KnownKey.used(STORAGE_FULL_BYTES).clusterWide(),
             KnownKey.used(STORAGE_RESERVE_BYTES).clusterWide(),

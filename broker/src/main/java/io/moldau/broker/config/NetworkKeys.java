@@ -50,6 +50,12 @@ public final class NetworkKeys {
             .defaultTo(600_000L)
             .describedAs("A connection without a request for this long is closed.");
 
+    public static final ConfigKey<Integer> CONNECTION_FAILED_AUTHENTICATION_DELAY_MS = ConfigKey.of(
+                    "connection.failed.authentication.delay.ms", ConfigType.intAtLeast(0))
+            .defaultTo(100)
+            .importance(LOW)
+            .describedAs("Delay before a connection that failed to authenticate is closed.");
+
     public static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of("max.connections", ConfigType.intAtLeast(0))
             .defaultTo(Integer.MAX_VALUE)
             .describedAs("Most connections a broker accepts at a time.");
@@ -63,6 +69,11 @@ public final class NetworkKeys {
                     "max.connections.per.ip.overrides", ConfigType.string())
             .defaultTo("")
             .describedAs("Exceptions to `max.connections.per.ip`, each as `address:count`.");
+
+    public static final ConfigKey<Integer> MAX_CONNECTION_CREATION_RATE = ConfigKey.of(
+                    "max.connection.creation.rate", ConfigType.intAtLeast(0))
+            .defaultTo(Integer.MAX_VALUE)
+            .describedAs("Most new connections a broker accepts per second.");
 
     public static final ConfigKey<Integer> NUM_NETWORK_THREADS = ConfigKey.of(
                     "num.network.threads", ConfigType.intAtLeast(1))
@@ -131,23 +142,13 @@ public final class NetworkKeys {
                     ConfigKey.of("early.start.listeners", ConfigType.list())
                             .importance(HIGH)
                             .describedAs("Listeners that open before the authorizer is ready."),
-                    Reasons.NO_AUTHORIZER),
+                    Reasons.EARLY_START),
             KnownKey.used(CONNECTIONS_MAX_IDLE_MS),
-            KnownKey.accepted(
-                    ConfigKey.of("connection.failed.authentication.delay.ms", ConfigType.intAtLeast(0))
-                            .defaultTo(100)
-                            .importance(LOW)
-                            .describedAs("Delay before a connection that failed to authenticate is closed."),
-                    Reasons.SASL),
+            KnownKey.used(CONNECTION_FAILED_AUTHENTICATION_DELAY_MS),
             KnownKey.used(MAX_CONNECTIONS),
             KnownKey.used(MAX_CONNECTIONS_PER_IP),
             KnownKey.used(MAX_CONNECTIONS_PER_IP_OVERRIDES),
-            KnownKey.later(
-                            ConfigKey.of("max.connection.creation.rate", ConfigType.intAtLeast(0))
-                                    .defaultTo(Integer.MAX_VALUE)
-                                    .describedAs("Most new connections a broker accepts per second."),
-                            Reasons.RATE)
-                    .clusterWide(),
+            KnownKey.used(MAX_CONNECTION_CREATION_RATE).clusterWide(),
             KnownKey.used(NUM_NETWORK_THREADS),
             KnownKey.accepted(
                             ConfigKey.of("num.io.threads", ConfigType.intAtLeast(1))
@@ -161,16 +162,16 @@ public final class NetworkKeys {
                     ConfigKey.of("queued.max.requests", ConfigType.intAtLeast(1))
                             .defaultTo(500)
                             .importance(HIGH)
-                            .describedAs(
-                                    "Most requests that may be in progress before the node stops reading from its connections."),
+                            .describedAs("Most requests that may be in progress before the node stops reading from its"
+                                    + " connections."),
                     Reasons.BOUNDED),
             KnownKey.used(QUEUED_MAX_REQUEST_BYTES),
             KnownKey.used(REQUEST_TIMEOUT_MS),
             KnownKey.accepted(
                     ConfigKey.of("socket.connection.setup.timeout.max.ms", ConfigType.anyLong())
                             .defaultTo(30_000L)
-                            .describedAs(
-                                    "Upper bound of the growing time a connection to another node may take to come up."),
+                            .describedAs("Upper bound of the growing time a connection to another node may take to come"
+                                    + " up."),
                     Reasons.PEERS),
             KnownKey.accepted(
                     ConfigKey.of("socket.connection.setup.timeout.ms", ConfigType.anyLong())

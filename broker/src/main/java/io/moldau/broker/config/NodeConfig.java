@@ -36,22 +36,20 @@ public final class NodeConfig {
     /// An address of `controller.quorum.bootstrap.servers`.
     public record HostPort(String host, int port) {}
 
-    private static final Set<String> PLAINTEXT_ONLY = Set.of("PLAINTEXT");
     private static final Set<String> PROTOCOLS = Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
-
-    /// Keys of the reference's own authorizer, which are no keys of a broker.
-    private static final Set<String> AUTHORIZER_KEYS = Set.of("super.users", "allow.everyone.if.no.acl.found");
 
     private static final List<String> RACK_AWARE_SELECTORS =
             List.of("org.apache.kafka.common.replica.RackAwareReplicaSelector");
 
     private final ConfigValues values;
+    private final Map<String, String> ofListeners;
     private final int nodeId;
     private final Set<Role> roles;
     private final List<Endpoint> listeners;
     private final List<Endpoint> advertisedListeners;
     private final Set<String> controllerListenerNames;
     private final @Nullable String interBrokerListenerName;
+    private final SaslLogins logins;
     private final List<Voter> voters;
     private final List<HostPort> bootstrapServers;
     private final List<Path> logDirs;
@@ -60,6 +58,7 @@ public final class NodeConfig {
     /// returns, is good for nothing else
     private NodeConfig(Map<String, String> settings, Consumer<ConfigException> problems) {
         this.values = BrokerConfigKeys.SCHEMA.parse(brokerSettings(settings));
+        this.ofListeners = listenerSettings(settings);
         refuseWhatIsNotBuilt(values);
         this.nodeId = nodeId(values);
         this.roles = roles(values);
@@ -76,6 +75,10 @@ public final class NodeConfig {
             }
         }
         this.interBrokerListenerName = interBroker;
+        if (listens) {
+            checked(problems, this::checkedListenerSettings, 0);
+        }
+        this.logins = listens ? checked(problems, this::checkedLogins, SaslLogins.NONE) : SaslLogins.NONE;
         this.advertisedListeners = listens ? checked(problems, this::checkedAdvertisedListeners, List.of()) : List.of();
         this.voters = checked(problems, this::checkedVoters, List.of());
         this.bootstrapServers = checked(problems, this::checkedBootstrapServers, List.of());
@@ -114,7 +117,10 @@ public final class NodeConfig {
 
     /// Whether a setting of this name is looked at, be it to refuse it with a reason of its own.
     public static boolean knows(String name) {
-        return BrokerConfigKeys.SCHEMA.key(name) != null || isForPlugin(name) || isUnbuilt(name);
+        return BrokerConfigKeys.SCHEMA.key(name) != null
+                || isForPlugin(name)
+                || name.startsWith(ListenerSettings.PREFIX)
+                || isUnbuilt(name);
     }
 
     /// Everything that would make [#fromProperties] refuse the settings, as far as it can be told at once:
@@ -176,6 +182,13 @@ public final class NodeConfig {
         return advertisedListeners;
     }
 
+    /// How controllers are spoken to: the first of `controller.listener.names`, which only a controller has in
+    /// [#listeners()].
+    public Endpoint controllerListener() {
+        String name = controllerListenerNames.stream().findFirst().orElse("CONTROLLER");
+        return new Endpoint(name, protocol(name), "", 0);
+    }
+
     public boolean isControllerListener(String name) {
         return controllerListenerNames.contains(name);
     }
@@ -195,9 +208,38 @@ public final class NodeConfig {
         return bootstrapServers;
     }
 
+    /// Whether access is checked (`authorizer.class.name`).
+    public boolean hasAuthorizer() {
+        return !get(AuthorizerKeys.AUTHORIZER_CLASS_NAME).isBlank();
+    }
+
     /// At least one.
     public List<Path> logDirs() {
         return logDirs;
+    }
+
+    /// Who may log in by SASL at this node's listeners, and as whom the node logs in at others.
+    public SaslLogins logins() {
+        return logins;
+    }
+
+    /// The listeners whose users are people and programs, and not only nodes: those of clients, and on a node that
+    /// is no broker those of controllers. Only such with passwords.
+    public List<SaslLogins.Listener> listenersWithPasswords() {
+        return logins.listeners().values().stream()
+                .filter(listener -> isControllerListener(listener.name()) != isBroker())
+                .filter(SaslLogins.Listener::takesPasswords)
+                .toList();
+    }
+
+    /// What a listener goes by, for settings that can differ between listeners.
+    public ListenerSettings listener(String name) {
+        return ListenerSettings.of(name, values, ofListeners);
+    }
+
+    /// All settings of single listeners, by their whole names.
+    Map<String, String> ofListeners() {
+        return ofListeners;
     }
 
     public Path metadataLogDir() {
@@ -264,10 +306,9 @@ public final class NodeConfig {
                 // Naming the plug-in is what gets refused.
                 return;
             }
-            if (name.startsWith("listener.name.")) {
-                throw new ConfigException("Configuration " + name
-                        + ": settings of a single listener are not built yet. Remove it, or set the key without"
-                        + " its prefix for all listeners.");
+            if (name.startsWith(ListenerSettings.PREFIX)) {
+                ListenerSettings.check(name, value);
+                return;
             }
             if (name.startsWith("config.providers.")) {
                 throw new ConfigException(
@@ -279,11 +320,51 @@ public final class NodeConfig {
     }
 
     private static boolean isForPlugin(String name) {
-        return AUTHORIZER_KEYS.contains(name) || name.startsWith("rsm.config.") || name.startsWith("rlmm.config.");
+        return name.startsWith("rsm.config.") || name.startsWith("rlmm.config.");
     }
 
     private static boolean isUnbuilt(String name) {
-        return name.startsWith("listener.name.") || name.startsWith("config.providers.");
+        return name.startsWith("config.providers.");
+    }
+
+    private static Map<String, String> listenerSettings(Map<String, String> settings) {
+        Map<String, String> ofListeners = new LinkedHashMap<>();
+        settings.forEach((name, value) -> {
+            if (name.startsWith(ListenerSettings.PREFIX)) {
+                ofListeners.put(name, value);
+            }
+        });
+        return ofListeners;
+    }
+
+    private SaslLogins checkedLogins() {
+        List<ListenerSettings> withSasl = listeners.stream()
+                .filter(listener -> isSasl(listener.securityProtocol()))
+                .map(listener -> listener(listener.listenerName()))
+                .toList();
+        String controllers = controllerListener().listenerName();
+        String brokers = interBrokerListenerName;
+        return SaslLogins.of(
+                withSasl,
+                isSasl(controllerListener().securityProtocol()) ? listener(controllers) : null,
+                brokers != null && isSasl(protocol(brokers)) ? listener(brokers) : null);
+    }
+
+    private static boolean isSasl(String protocol) {
+        return protocol.startsWith("SASL");
+    }
+
+    /// How many there are.
+    private int checkedListenerSettings() {
+        for (String setting : ofListeners.keySet()) {
+            String name = ListenerSettings.listener(setting);
+            if (listeners.stream().noneMatch(listener -> listener.listenerName().equals(name))
+                    && !isControllerListener(name)) {
+                throw new ConfigException("Configuration " + setting + " is about listener " + name
+                        + ", which is not in listeners. Remove it, or add the listener.");
+            }
+        }
+        return ofListeners.size();
     }
 
     private static void refuseWhatIsNotBuilt(ConfigValues values) {
@@ -297,10 +378,19 @@ public final class NodeConfig {
                         + reason + " Remove the setting.");
             }
         }
+        refuseForeignAuthorizer(values);
         String selector = values.find(ReplicationKeys.REPLICA_SELECTOR_CLASS);
         if (selector != null && !selector.isBlank() && !RACK_AWARE_SELECTORS.contains(selector)) {
             throw new ConfigException("Configuration replica.selector.class=" + selector + " cannot be honoured: "
                     + Reasons.PLUGIN + " Known without loading is " + RACK_AWARE_SELECTORS.getFirst() + ".");
+        }
+    }
+
+    private static void refuseForeignAuthorizer(ConfigValues values) {
+        String authorizer = values.get(AuthorizerKeys.AUTHORIZER_CLASS_NAME).strip();
+        if (!authorizer.isEmpty() && !authorizer.equals(AuthorizerKeys.STANDARD_AUTHORIZER)) {
+            throw new ConfigException("Configuration authorizer.class.name=" + authorizer + " cannot be honoured: "
+                    + Reasons.PLUGIN + " Known without loading is " + AuthorizerKeys.STANDARD_AUTHORIZER + ".");
         }
     }
 
@@ -393,11 +483,6 @@ public final class NodeConfig {
             }
             throw new ConfigException("Listener " + listenerName + " is not in listener.security.protocol.map. Add "
                     + listenerName + ":PLAINTEXT to it.");
-        }
-        if (!PLAINTEXT_ONLY.contains(protocol)) {
-            throw new ConfigException("Listener " + listenerName + " has the security protocol " + protocol
-                    + " by listener.security.protocol.map: "
-                    + (protocol.startsWith("SASL") ? Reasons.SASL : Reasons.TLS) + " Use PLAINTEXT.");
         }
         return protocol;
     }
@@ -571,12 +656,35 @@ public final class NodeConfig {
         return List.of(
                 () -> atMost(GroupKeys.GROUP_MIN_SESSION_TIMEOUT_MS, GroupKeys.GROUP_MAX_SESSION_TIMEOUT_MS),
                 this::checkConsumerGroups,
+                this::checkStreamsGroups,
                 this::checkHeartbeats,
                 this::checkRequestMemory,
+                this::checkCordoned,
+                this::checkSuperUsers,
+                () -> InitialScramUser.parse(values.find(MoldauKeys.INITIAL_SCRAM_USERS)),
                 () -> atMost(LogKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS, LogKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS),
                 () -> notZero(LogKeys.LOG_RETENTION_MS),
                 () -> notZero(LogKeys.LOG_RETENTION_MINUTES),
-                () -> notZero(LogKeys.LOG_RETENTION_HOURS));
+                () -> notZero(LogKeys.LOG_RETENTION_HOURS),
+                () -> AnonymousListeners.check(this));
+    }
+
+    /// Before there is metadata there are no ACLs, and without an elected controller there is no metadata.
+    private void checkSuperUsers() {
+        if (!hasAuthorizer()
+                || !isController()
+                || !AuthorizerKeys.superUsers(get(AuthorizerKeys.SUPER_USERS)).isEmpty()) {
+            return;
+        }
+        if (voters.size() > 1) {
+            throw new ConfigException("authorizer.class.name is set and super.users is empty: the controllers could not"
+                    + " elect one of them, because until they have the ACLs only super users may do anything. Set"
+                    + " super.users to the principals of controllers and brokers.");
+        }
+        if (!get(AuthorizerKeys.ALLOW_EVERYONE)) {
+            throw new ConfigException("authorizer.class.name is set and super.users is empty: nobody could make the"
+                    + " first ACL. Set super.users to an administrator's principal, for example User:admin.");
+        }
     }
 
     private void checkConsumerGroups() {
@@ -592,11 +700,37 @@ public final class NodeConfig {
                 GroupKeys.GROUP_CONSUMER_MIN_ASSIGNMENT_INTERVAL_MS,
                 GroupKeys.GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS,
                 GroupKeys.GROUP_CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS);
-        int heartbeat = values.get(GroupKeys.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS);
-        int session = values.get(GroupKeys.GROUP_CONSUMER_SESSION_TIMEOUT_MS);
-        if (heartbeat >= session) {
-            throw new ConfigException("group.consumer.heartbeat.interval.ms=" + heartbeat
-                    + " is not less than group.consumer.session.timeout.ms=" + session
+        heartbeatWithinSession(
+                GroupKeys.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS, GroupKeys.GROUP_CONSUMER_SESSION_TIMEOUT_MS);
+    }
+
+    private void checkStreamsGroups() {
+        between(
+                GroupKeys.GROUP_STREAMS_MIN_HEARTBEAT_INTERVAL_MS,
+                GroupKeys.GROUP_STREAMS_HEARTBEAT_INTERVAL_MS,
+                GroupKeys.GROUP_STREAMS_MAX_HEARTBEAT_INTERVAL_MS);
+        between(
+                GroupKeys.GROUP_STREAMS_MIN_SESSION_TIMEOUT_MS,
+                GroupKeys.GROUP_STREAMS_SESSION_TIMEOUT_MS,
+                GroupKeys.GROUP_STREAMS_MAX_SESSION_TIMEOUT_MS);
+        between(
+                GroupKeys.GROUP_STREAMS_MIN_ASSIGNMENT_INTERVAL_MS,
+                GroupKeys.GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS,
+                GroupKeys.GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS);
+        atMost(GroupKeys.GROUP_STREAMS_NUM_STANDBY_REPLICAS, GroupKeys.GROUP_STREAMS_MAX_STANDBY_REPLICAS);
+        heartbeatWithinSession(
+                GroupKeys.GROUP_STREAMS_HEARTBEAT_INTERVAL_MS, GroupKeys.GROUP_STREAMS_SESSION_TIMEOUT_MS);
+        List<String> assignors = get(GroupKeys.GROUP_STREAMS_ASSIGNORS);
+        if (!assignors.equals(GroupKeys.GROUP_STREAMS_ASSIGNORS.defaultValue())) {
+            throw new ConfigException("group.streams.assignors=" + assignors + " is not sticky, the only task assignor"
+                    + " there is. " + Reasons.PLUGIN + " Leave it out.");
+        }
+    }
+
+    private void heartbeatWithinSession(ConfigKey<Integer> heartbeat, ConfigKey<Integer> session) {
+        if (values.get(heartbeat) >= values.get(session)) {
+            throw new ConfigException(heartbeat.name() + "=" + values.get(heartbeat) + " is not less than "
+                    + session.name() + "=" + values.get(session)
                     + ": members would be removed between two heartbeats. Lower the one or raise the other.");
         }
     }
@@ -623,6 +757,14 @@ public final class NodeConfig {
             throw new ConfigException("queued.max.request.bytes=" + queued + " is less than socket.request.max.bytes="
                     + values.get(NetworkKeys.SOCKET_REQUEST_MAX_BYTES)
                     + ": the largest request could never be read. Raise the one or lower the other.");
+        }
+    }
+
+    private void checkCordoned() {
+        String reason = CordonedLogDirs.reasonAgainst(values.get(LogKeys.CORDONED_LOG_DIRS), logDirs);
+        // Without directories that is what is wrong.
+        if (!reason.isEmpty() && !logDirs.isEmpty()) {
+            throw new ConfigException(reason);
         }
     }
 

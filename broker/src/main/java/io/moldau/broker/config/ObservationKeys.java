@@ -9,6 +9,13 @@ import java.util.List;
 /// Keys about metrics and telemetry.
 public final class ObservationKeys {
 
+    public static final ConfigKey<Integer> TELEMETRY_MAX_BYTES = ConfigKey.of(
+                    "telemetry.max.bytes", ConfigType.intAtLeast(1))
+            .defaultTo(1_048_576)
+            .importance(LOW)
+            .describedAs("Largest message of metrics a client may push, compressed or not; decompressed it may have"
+                    + " eight times as much.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.accepted(
@@ -48,12 +55,7 @@ public final class ObservationKeys {
                             .importance(LOW)
                             .describedAs("Older metric reporters of the reference."),
                     Reasons.OBSERVE),
-            KnownKey.accepted(
-                    ConfigKey.of("telemetry.max.bytes", ConfigType.intAtLeast(1))
-                            .defaultTo(1_048_576)
-                            .importance(LOW)
-                            .describedAs("Largest message of metrics a client may push."),
-                    Reasons.TELEMETRY));
+            KnownKey.used(TELEMETRY_MAX_BYTES));
 
     private ObservationKeys() {}
 }

@@ -11,11 +11,9 @@ final class Reasons {
 
     static final String UNSTABLE = "Moldau offers final versions only.";
 
-    static final String NO_AUTHORIZER = "There is no authorizer to wait for.";
-
-    static final String SASL = "Authentication (SASL) is not built yet.";
-
-    static final String RATE = "Limiting the rate of new connections is not built yet.";
+    static final String EARLY_START =
+            "A broker's listeners open when it has the ACLs; a controller's do before, and serve super users until"
+                    + " then.";
 
     static final String NO_HANDOFF = "The event loop that read a request also answers it; see num.network.threads.";
 
@@ -32,28 +30,17 @@ final class Reasons {
 
     static final String TIERED = "Tiered storage is not built yet.";
 
-    static final String COORDINATOR = "Group coordinators run on threads the node has anyway and write at once.";
+    static final String COORDINATOR = "Coordinators run on threads the node has anyway and write at once.";
 
     static final String PROTOCOLS = "The protocols offered follow from the finalized features.";
 
     static final String OFFLOAD = "Assignments take milliseconds and are computed where their group is.";
 
-    static final String SHARE = "Share groups are not built yet.";
+    static final String WARMUP = "As in Kafka 4.4, tasks move without a copy that warms up first.";
 
-    static final String STREAMS = "Streams groups are not built yet.";
-
-    static final String TXN = "Transactions are not built yet.";
-
-    static final String QUOTA = "Quotas are not built yet.";
-
-    static final String ACL =
-            "Authorization is not built yet: a node that is told to check access must not start without it.";
-
-    static final String TOKEN = "Delegation tokens are not built yet.";
+    static final String TXN = "Preparing transactions for an outer coordinator is not built yet.";
 
     static final String PROVIDERS = "Filling in settings from providers is not built yet.";
-
-    static final String TLS = "TLS is not built yet.";
 
     static final String BOUNDED =
             "Requests in progress are bounded for each connection, and by queued.max.request.bytes for the node.";
@@ -67,8 +54,6 @@ final class Reasons {
     static final String STARTS = "A log start offset is written when it moves.";
 
     static final String STARTS2 = "Background tasks of the log begin at once; the first run finds nothing to do.";
-
-    static final String TELEMETRY = "Client telemetry is not built yet.";
 
     private Reasons() {}
 }

@@ -127,9 +127,11 @@ public final class TopicConfigKeys {
                     "moldau.durability", ConfigType.oneOf("replicated", "flushed"))
             .defaultTo("replicated")
             .standInFor("moldau.durability")
-            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all "
-                    + "in-sync replicas have it, be it in memory, as in Kafka; `flushed`, when all of them have forced "
-                    + "it to the disk, so that it survives a power cut of all at once.");
+            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all"
+                    + " in-sync replicas have it, be it in memory, as in Kafka; `flushed`, when all of them"
+                    + " have forced it to the disk, so that it survives a power cut of all at once. A write"
+                    + " with acks=1 is answered, with either, when the leader has it in its log, and may be"
+                    + " lost in a power cut; with `flushed` nobody reads it before it is on the disk.");
 
     public static final ConfigKey<Boolean> PREALLOCATE = ConfigKey.of("preallocate", ConfigType.bool())
             .defaultTo(false)
@@ -194,6 +196,11 @@ public final class TopicConfigKeys {
             .describedAs(
                     "Replicas whose serving of followers is throttled, each as `partition:broker`, or `*` for all.");
 
+    public static final ConfigKey<Boolean> DEAD_LETTER_GROUP_ENABLE = ConfigKey.of(
+                    "errors.deadletterqueue.group.enable", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether share groups may write undeliverable records to this topic.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(CLEANUP_POLICY).clusterWide(),
@@ -202,12 +209,7 @@ public final class TopicConfigKeys {
             KnownKey.used(COMPRESSION_LZ4_LEVEL).clusterWide(),
             KnownKey.used(COMPRESSION_ZSTD_LEVEL).clusterWide(),
             KnownKey.used(DELETE_RETENTION_MS).clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("errors.deadletterqueue.group.enable", ConfigType.bool())
-                                    .defaultTo(false)
-                                    .describedAs("Whether share groups may write undeliverable records to this topic."),
-                            Reasons.SHARE)
-                    .clusterWide(),
+            KnownKey.used(DEAD_LETTER_GROUP_ENABLE).clusterWide(),
             KnownKey.used(FILE_DELETE_DELAY_MS).clusterWide(),
             KnownKey.used(FLUSH_MESSAGES).clusterWide(),
             KnownKey.used(FLUSH_MS).clusterWide(),
@@ -219,16 +221,16 @@ public final class TopicConfigKeys {
                             ConfigKey.of("local.retention.bytes", ConfigType.longAtLeast(-2L))
                                     .defaultTo(-2L)
                                     .standInFor("log.local.retention.bytes")
-                                    .describedAs(
-                                            "Size of the part of a tiered log that stays on local disk; -2 follows `retention.bytes`."),
+                                    .describedAs("Size of the part of a tiered log that stays on local disk; -2 follows"
+                                            + " `retention.bytes`."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("local.retention.ms", ConfigType.longAtLeast(-2L))
                                     .defaultTo(-2L)
                                     .standInFor("log.local.retention.ms")
-                                    .describedAs(
-                                            "Age of the part of a tiered log that stays on local disk; -2 follows `retention.ms`."),
+                                    .describedAs("Age of the part of a tiered log that stays on local disk; -2 follows"
+                                            + " `retention.ms`."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.used(MAX_COMPACTION_LAG_MS).clusterWide(),
@@ -253,8 +255,8 @@ public final class TopicConfigKeys {
                             ConfigKey.of("remote.copy.lag.bytes", ConfigType.longAtLeast(-1L))
                                     .defaultTo(-1L)
                                     .standInFor("log.remote.copy.lag.bytes")
-                                    .describedAs(
-                                            "How many bytes a segment lies back before it may be copied to remote storage."),
+                                    .describedAs("How many bytes a segment lies back before it may be copied to remote"
+                                            + " storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(

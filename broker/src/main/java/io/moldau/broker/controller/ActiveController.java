@@ -31,9 +31,8 @@ import org.slf4j.LoggerFactory;
 /// The active controller, whichever that is: asks the one that is taken for it, and after a failure the next, with
 /// growing random pauses, until somebody answers or the time is up. One try is under way at a time for each request.
 ///
-/// A request whose connection broke may have been carried out. It is sent again all the same, as Kafka's brokers do:
-/// what
-/// it asks for is fenced by epochs, or the answer then says that the thing exists.
+/// A request whose connection broke may have been carried out. It is sent again all the same, as Kafka's brokers
+/// do: what it asks for is fenced by epochs, or the answer then says that the thing exists.
 final class ActiveController implements NodeToController {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActiveController.class);

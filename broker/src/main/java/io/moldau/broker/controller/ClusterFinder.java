@@ -52,8 +52,7 @@ public final class ClusterFinder implements AutoCloseable {
     }
 
     /// The id of a cluster that nobody gave one to: the same at each of its first voters, and at no other cluster
-    /// unless
-    /// that has voters of the same numbers at the same addresses.
+    /// unless that has voters of the same numbers at the same addresses.
     public static Uuid idOf(List<ControllerAddress> voters) {
         String text = voters.stream()
                 .sorted(Comparator.comparingInt(ControllerAddress::id))

@@ -10,6 +10,7 @@ import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What other nodes ask of the controller in this process: the other end of [RemoteController]. Event loops call it.
 ///
-/// A request is served for everybody who reaches the listener; a forwarded one carries the name of the client that the
-/// broker authenticated.
+/// A request is served for nodes only, which are those with the right to CLUSTER_ACTION. A forwarded one carries
+/// the name of the client that the broker authenticated, and was allowed there.
 public final class ControllerRequests implements NodeRequestHandler {
 
     private final int nodeId;
@@ -85,6 +86,12 @@ public final class ControllerRequests implements NodeRequestHandler {
         NodeApi api = NodeApi.forKey(request.key());
         if (api == null) {
             throw new IllegalArgumentException("key " + request.key() + " is not served");
+        }
+        if (!request.rights().allowCluster(AclOperation.CLUSTER_ACTION)) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    Errors.CLUSTER_AUTHORIZATION_FAILED,
+                    request.principal() + " is no node of this cluster: put the principals of brokers and controllers"
+                            + " into super.users."));
         }
         try {
             return switch (api) {
@@ -150,10 +157,17 @@ public final class ControllerRequests implements NodeRequestHandler {
                     Errors.UNSUPPORTED_VERSION,
                     "API key " + forwarded.getApiKey() + " version " + version + " is not known to this controller."));
         }
+        if (forwarded.getPrincipal().indexOf(':') <= 0) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "A forwarded request comes from '" + forwarded.getPrincipal()
+                            + "', which is no principal such as User:alice."));
+        }
         Message message = api.newRequest();
         message.read(new ByteBufferReadable(forwarded.getBody().asReadOnlyByteBuffer()), version);
         ControllerContext context = new ControllerContext(
                 forwarded.getPrincipal(),
+                forwarded.hasClientId() ? forwarded.getClientId() : null,
                 forwarded.getClientAddress(),
                 version,
                 time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(forwarded.getTimeoutMs()));

@@ -39,9 +39,8 @@ import java.util.concurrent.TimeUnit;
 
 /// One controller in another process. One try each: who asks decides whether to try again, and whom.
 ///
-/// It has several connections, since answers come in the order of requests: heartbeats must not wait for the creation
-/// of
-/// ten thousand partitions, and nothing at all behind a wait for new metadata. Any thread.
+/// It has several connections, since answers come in the order of requests: heartbeats must not wait for the
+/// creation of ten thousand partitions, and nothing at all behind a wait for new metadata. Any thread.
 final class RemoteController implements NodeToController, AutoCloseable {
 
     /// Longest wait for news at another process: after it and [#METADATA_GRACE_MS] a controller that hangs is left.
@@ -181,15 +180,18 @@ final class RemoteController implements NodeToController, AutoCloseable {
         short version = context.apiVersion();
         var body = new ByteBufferWritable(256);
         request.write(body, version);
-        ForwardRequest forwarded = ForwardRequest.newBuilder()
+        ForwardRequest.Builder forwarded = ForwardRequest.newBuilder()
                 .setPrincipal(context.principal())
                 .setClientAddress(context.clientAddress())
                 .setTimeoutMs((int) Math.min(leftMs, Integer.MAX_VALUE))
                 .setApiKey(api.id())
                 .setApiVersion(version)
-                .setBody(UnsafeByteOperations.unsafeWrap(body.toByteBuffer()))
-                .build();
-        return call(active.forwarding(), NodeApi.FORWARD, forwarded, leftMs, ForwardResponse.parser())
+                .setBody(UnsafeByteOperations.unsafeWrap(body.toByteBuffer()));
+        String clientId = context.clientId();
+        if (clientId != null) {
+            forwarded.setClientId(clientId);
+        }
+        return call(active.forwarding(), NodeApi.FORWARD, forwarded.build(), leftMs, ForwardResponse.parser())
                 .thenApply(answer -> response(api, version, answer));
     }
 

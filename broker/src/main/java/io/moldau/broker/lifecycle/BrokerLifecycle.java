@@ -202,7 +202,7 @@ final class BrokerLifecycle {
     }
 
     /// A log directory failed, and the controller has to move its leaders, or others are cordoned
-    /// than before. The shell puts it into every heartbeat from now on.
+    /// or full than before. The shell puts it into every heartbeat from now on.
     List<Effect> onDirectoriesChanged() {
         if (state == State.DONE || brokerEpoch < 0) {
             return List.of();

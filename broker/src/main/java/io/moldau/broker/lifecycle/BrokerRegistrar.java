@@ -52,6 +52,9 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// Log directories that are to get no replicas, in every heartbeat. Owned by the executor.
     private List<Uuid> cordonedDirectories = List.of();
 
+    /// Log directories whose disk is full, in every heartbeat. Owned by the executor.
+    private List<Uuid> fullDirectories = List.of();
+
     private volatile long brokerEpoch = -1;
     private volatile boolean fenced = true;
     private @Nullable ScheduledFuture<?> wakeUp;
@@ -128,6 +131,21 @@ public final class BrokerRegistrar implements MetadataPublisher {
             });
         } catch (RejectedExecutionException e) {
             LOG.debug("log directories cordoned while stopping", e);
+        }
+    }
+
+    /// The disks of these log directories are full: tells the controller at once if that is new, so that others lead
+    /// what is there.
+    public void full(List<Uuid> directories) {
+        try {
+            executor.execute(() -> {
+                if (!fullDirectories.equals(directories)) {
+                    fullDirectories = List.copyOf(directories);
+                    carryOut(lifecycle.onDirectoriesChanged());
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("log directories full while stopping", e);
         }
     }
 
@@ -212,6 +230,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
                         .setWantShutDown(heartbeat.wantShutDown())
                         .addAllOfflineLogDirs(MetadataRecords.ids(List.copyOf(failedDirectories)))
                         .addAllCordonedLogDirs(MetadataRecords.ids(cordonedDirectories))
+                        .addAllFullLogDirs(MetadataRecords.ids(fullDirectories))
                         .build())
                 .whenCompleteAsync((response, failure) -> carryOut(onHeartbeat(response, failure)), executor);
     }

@@ -1,11 +1,11 @@
 package io.moldau.broker.lifecycle;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.DurableDirectories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -15,20 +15,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The data directories of this node, checked to be its own.
 ///
 /// There is no format step: a directory without identity gets one here, at the first start. While it is checked a
 /// directory is locked by its `.lock`; after that the lock is taken again by whoever uses the directory.
+///
+/// One that cannot be created, locked, read or written is left out, as long as another can be used: its disk has
+/// failed. One that belongs to somebody else is a mistake in the settings, and refused.
 public final class DataDirectories {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
 
     private final String clusterId;
     private final Map<Path, Uuid> directoryIds;
+    private final Map<Path, IOException> failures;
     private final boolean firstStart;
 
-    private DataDirectories(String clusterId, Map<Path, Uuid> directoryIds, boolean firstStart) {
+    private DataDirectories(
+            String clusterId, Map<Path, Uuid> directoryIds, Map<Path, IOException> failures, boolean firstStart) {
         this.clusterId = clusterId;
         this.directoryIds = directoryIds;
+        this.failures = failures;
         this.firstStart = firstStart;
     }
 
@@ -39,28 +49,41 @@ public final class DataDirectories {
     public static @Nullable String clusterId(List<Path> directories, int nodeId, @Nullable String wantedClusterId) {
         Map<Path, MetaProperties> known = new LinkedHashMap<>();
         for (Path directory : directories) {
-            read(directory).ifPresent(meta -> known.put(directory, meta));
+            try {
+                MetaProperties.read(directory).ifPresent(meta -> known.put(directory, meta));
+            } catch (IOException e) {
+                // The others may know; whoever opens it tells.
+                LOG.debug("identity of a data directory unknown directory={}", directory, e);
+            }
         }
         return check(known, nodeId, wantedClusterId);
     }
 
     /// Checks the directories and gives an identity to those that have none. Each gets it at once or not at all, so
-    /// that
-    /// a process that is killed meanwhile leaves nothing that the next one would stumble over.
+    /// that a process that is killed meanwhile leaves nothing that the next one would stumble over.
     ///
     /// @param wantedClusterId the cluster this node is configured for; null takes the directories' word, and
     /// draws an id for a new node
-    /// @throws StartException if a directory is in use, cannot be used, or belongs to another node or cluster
+    /// @param needed the directory that the node cannot do without, null if any will do
+    /// @throws StartException if a directory is in use or belongs to another node or cluster, or if
+    ///     the needed one or every one cannot be used
     public static DataDirectories open(
-            List<Path> directories, int nodeId, @Nullable String wantedClusterId, RandomGenerator random) {
+            List<Path> directories,
+            @Nullable Path needed,
+            int nodeId,
+            @Nullable String wantedClusterId,
+            RandomGenerator random) {
         List<FileLock> locks = new ArrayList<>();
+        Map<Path, UnusableException> unusable = new LinkedHashMap<>();
         try {
-            for (Path directory : directories) {
-                locks.add(lock(directory));
-            }
             Map<Path, MetaProperties> known = new LinkedHashMap<>();
             for (Path directory : directories) {
-                read(directory).ifPresent(meta -> known.put(directory, meta));
+                try {
+                    locks.add(lock(directory));
+                    read(directory).ifPresent(meta -> known.put(directory, meta));
+                } catch (UnusableException e) {
+                    unusable.put(directory, e);
+                }
             }
             String clusterId = check(known, nodeId, wantedClusterId);
             boolean firstStart = known.isEmpty();
@@ -69,21 +92,58 @@ public final class DataDirectories {
             }
             Map<Path, Uuid> ids = new LinkedHashMap<>();
             for (Path directory : directories) {
-                MetaProperties meta = known.get(directory);
-                if (meta == null) {
-                    meta = new MetaProperties(clusterId, nodeId, Uuid.random(random));
-                    write(directory, meta);
+                if (unusable.containsKey(directory)) {
+                    continue;
                 }
-                ids.put(directory, meta.directoryId());
+                MetaProperties meta = known.get(directory);
+                try {
+                    if (meta == null) {
+                        meta = new MetaProperties(clusterId, nodeId, Uuid.random(random));
+                        write(directory, meta);
+                    }
+                    ids.put(directory, meta.directoryId());
+                } catch (UnusableException e) {
+                    unusable.put(directory, e);
+                }
             }
-            return new DataDirectories(clusterId, ids, firstStart);
+            return new DataDirectories(clusterId, ids, failures(unusable, needed, ids.isEmpty()), firstStart);
         } finally {
             release(locks);
         }
     }
 
+    private static Map<Path, IOException> failures(
+            Map<Path, UnusableException> unusable, @Nullable Path needed, boolean noneIsLeft) {
+        Map<Path, IOException> failures = new LinkedHashMap<>();
+        unusable.forEach((directory, failure) -> {
+            if (noneIsLeft || directory.equals(needed)) {
+                throw new StartException(String.valueOf(failure.getMessage()), failure);
+            }
+            LOG.error(
+                    "A log directory is offline, the others are used directory={} reason=\"{}\"",
+                    directory,
+                    failure.getMessage());
+            failures.put(directory, failure);
+        });
+        return failures;
+    }
+
+    /// A directory whose disk does not do what it should.
+    private static final class UnusableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnusableException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
     public String clusterId() {
         return clusterId;
+    }
+
+    /// Why directories cannot be used; those are not among [#directoryIds].
+    public Map<Path, IOException> failures() {
+        return failures;
     }
 
     /// Directory to id, in the order of the configuration.
@@ -128,11 +188,11 @@ public final class DataDirectories {
         return clusterId;
     }
 
-    private static FileLock lock(Path directory) {
+    private static FileLock lock(Path directory) throws UnusableException {
         try {
-            Files.createDirectories(directory);
+            DurableDirectories.create(directory);
         } catch (IOException e) {
-            throw new StartException(
+            throw new UnusableException(
                     "Data directory " + directory + " cannot be created (" + reason(e)
                             + "). Create it or name another one in log.dirs.",
                     e);
@@ -146,7 +206,7 @@ public final class DataDirectories {
             }
             channel.close();
         } catch (IOException e) {
-            throw new StartException(
+            throw new UnusableException(
                     "Data directory " + directory + " cannot be locked (" + reason(e)
                             + "). It must be writable for the user that runs the node.",
                     e);
@@ -164,22 +224,22 @@ public final class DataDirectories {
         }
     }
 
-    private static Optional<MetaProperties> read(Path directory) {
+    private static Optional<MetaProperties> read(Path directory) throws UnusableException {
         try {
             return MetaProperties.read(directory);
         } catch (IOException e) {
-            throw new StartException(
+            throw new UnusableException(
                     "Data directory " + directory + ": " + MetaProperties.FILE_NAME + " cannot be read (" + reason(e)
                             + ").",
                     e);
         }
     }
 
-    private static void write(Path directory, MetaProperties meta) {
+    private static void write(Path directory, MetaProperties meta) throws UnusableException {
         try {
             meta.write(directory);
         } catch (IOException e) {
-            throw new StartException(
+            throw new UnusableException(
                     "Data directory " + directory + ": " + MetaProperties.FILE_NAME + " cannot be written (" + reason(e)
                             + "). The directory must be writable and its disk must not be full.",
                     e);

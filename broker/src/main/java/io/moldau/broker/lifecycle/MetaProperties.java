@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.zip.CRC32C;
 
 /// Whose a data directory is: the content of its `meta.properties`, in Kafka's form (version 1, KIP-858).
 ///
@@ -22,6 +23,8 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
 
     static final String FILE_NAME = "meta.properties";
 
+    private static final String CHECKSUM = "#checksum=";
+
     /// Reads the file of a directory; empty if the directory was never used.
     ///
     /// @throws StartException if the file is there but says something else than this version understands
@@ -31,8 +34,19 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
+        String content = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        int end = content.indexOf('\n') + 1;
+        if (content.startsWith(CHECKSUM) && !content.substring(0, end).equals(checksum(content.substring(end)))) {
+            throw new StartException(file + " is damaged: its checksum is wrong. Put the right cluster.id, node.id and"
+                    + " directory.id there, which the log of earlier starts and the cluster's"
+                    + " other nodes have, and remove the first line.");
+        }
         Properties properties = new Properties();
-        properties.load(new StringReader(Files.readString(file)));
+        try {
+            properties.load(new StringReader(content));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(file + " is damaged: " + e.getMessage() + ". Restore it.", e);
+        }
         String version = required(file, properties, "version");
         if (!version.equals("1")) {
             throw new StartException(
@@ -46,8 +60,9 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
 
     /// Writes the file so that after a crash it is either whole or absent.
     void write(Path directory) throws IOException {
-        String text = "#\ncluster.id=" + clusterId + "\ndirectory.id=" + directoryId + "\nnode.id=" + nodeId
-                + "\nversion=1\n";
+        String fields =
+                "cluster.id=" + clusterId + "\ndirectory.id=" + directoryId + "\nnode.id=" + nodeId + "\nversion=1\n";
+        String text = checksum(fields) + fields;
         Path temporary = directory.resolve(FILE_NAME + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -61,6 +76,13 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
+    }
+
+    /// A line that Kafka takes for a comment.
+    private static String checksum(String fields) {
+        CRC32C crc = new CRC32C();
+        crc.update(fields.getBytes(StandardCharsets.UTF_8));
+        return CHECKSUM + Long.toHexString(crc.getValue()) + "\n";
     }
 
     private static String required(Path file, Properties properties, String key) {

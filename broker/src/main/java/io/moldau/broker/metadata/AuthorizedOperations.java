@@ -1,34 +1,65 @@
 package io.moldau.broker.metadata;
 
-/// Which operations a principal may do, as bit fields over Kafka's operation codes (KIP-430). Without an authorizer
-/// everybody may do everything.
+import io.moldau.broker.request.Rights;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
+import java.util.List;
+
+/// Which operations a client may do, as bit fields over Kafka's operation codes (KIP-430).
 public final class AuthorizedOperations {
 
     /// Nobody asked.
     public static final int NOT_ASKED = Integer.MIN_VALUE;
 
-    private static final int READ = 3;
-    private static final int WRITE = 4;
-    private static final int CREATE = 5;
-    private static final int DELETE = 6;
-    private static final int ALTER = 7;
-    private static final int DESCRIBE = 8;
-    private static final int CLUSTER_ACTION = 9;
-    private static final int DESCRIBE_CONFIGS = 10;
-    private static final int ALTER_CONFIGS = 11;
-    private static final int IDEMPOTENT_WRITE = 12;
+    private static final List<AclOperation> OF_TOPIC = List.of(
+            AclOperation.READ,
+            AclOperation.WRITE,
+            AclOperation.CREATE,
+            AclOperation.DELETE,
+            AclOperation.ALTER,
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.ALTER_CONFIGS);
 
-    public static final int TOPIC = bits(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+    private static final List<AclOperation> OF_GROUP = List.of(
+            AclOperation.READ,
+            AclOperation.DELETE,
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.ALTER_CONFIGS);
 
-    public static final int CLUSTER =
-            bits(CREATE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE);
+    private static final List<AclOperation> OF_CLUSTER = List.of(
+            AclOperation.CREATE,
+            AclOperation.ALTER,
+            AclOperation.DESCRIBE,
+            AclOperation.CLUSTER_ACTION,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.ALTER_CONFIGS,
+            AclOperation.IDEMPOTENT_WRITE);
 
     private AuthorizedOperations() {}
 
-    private static int bits(int... operations) {
+    public static int ofTopic(Rights rights, String name) {
+        return bits(rights, OF_TOPIC, ResourceType.TOPIC, name);
+    }
+
+    public static int ofGroup(Rights rights, String groupId) {
+        return bits(rights, OF_GROUP, ResourceType.GROUP, groupId);
+    }
+
+    /// None for a client that may not describe the cluster.
+    public static int ofCluster(Rights rights) {
+        return rights.allowCluster(AclOperation.DESCRIBE)
+                ? bits(rights, OF_CLUSTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
+                : 0;
+    }
+
+    private static int bits(Rights rights, List<AclOperation> operations, ResourceType type, String name) {
         int bits = 0;
-        for (int operation : operations) {
-            bits |= 1 << operation;
+        for (AclOperation operation : operations) {
+            if (rights.may(operation, type, name)) {
+                bits |= 1 << operation.code();
+            }
         }
         return bits;
     }

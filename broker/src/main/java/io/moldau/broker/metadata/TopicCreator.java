@@ -50,24 +50,36 @@ public final class TopicCreator {
         this.time = time;
     }
 
+    /// Creates the topics with the defaults of the cluster, or what the broker needs of its own; as the other method.
+    public CompletableFuture<Map<String, ApiError>> create(
+            Collection<String> names, String principal, String clientAddress, long deadlineNanos) {
+        MetadataImage image = cache.image();
+        return createAs(
+                names.stream().map(name -> creatable(name, image)).toList(), principal, clientAddress, deadlineNanos);
+    }
+
     /// Creates the topics and waits until this node knows them and each partition has a leader.
     ///
     /// @return what became of each topic; never fails. A topic that exists already counts as created
-    public CompletableFuture<Map<String, ApiError>> create(
-            Collection<String> names, String principal, String clientAddress, long deadlineNanos) {
+    public CompletableFuture<Map<String, ApiError>> createAs(
+            Collection<CreatableTopic> topics, String principal, String clientAddress, long deadlineNanos) {
         Map<String, CompletableFuture<ApiError>> waited = new HashMap<>();
         Map<String, CompletableFuture<ApiError>> mine = new HashMap<>();
-        for (String name : names) {
+        List<CreatableTopic> asked = new ArrayList<>();
+        for (CreatableTopic topic : topics) {
+            String name = topic.name();
             CompletableFuture<ApiError> own = new CompletableFuture<>();
             CompletableFuture<ApiError> other = inFlight.putIfAbsent(name, own);
             if (other == null) {
                 mine.put(name, own);
+                asked.add(topic);
             }
             waited.put(name, other == null ? own : other);
         }
         if (!mine.isEmpty()) {
             request(
                     mine,
+                    asked,
                     new ControllerContext(
                             principal, clientAddress, ApiKey.CREATE_TOPICS.highestVersion(), deadlineNanos));
         }
@@ -79,16 +91,18 @@ public final class TopicCreator {
                 });
     }
 
-    private void request(Map<String, CompletableFuture<ApiError>> topics, ControllerContext context) {
-        List<CreatableTopic> creatable = new ArrayList<>();
-        for (String name : topics.keySet()) {
-            creatable.add(creatable(name, cache.image()));
-        }
+    /// The same for a topic of the broker's own that no client asked for.
+    public CompletableFuture<ApiError> create(String name, long deadlineNanos) {
+        var context = ControllerContext.internal(deadlineNanos);
+        return create(List.of(name), context.principal(), context.clientAddress(), deadlineNanos)
+                .thenApply(results -> results.getOrDefault(name, ApiError.NONE));
+    }
+
+    private void request(
+            Map<String, CompletableFuture<ApiError>> topics, List<CreatableTopic> asked, ControllerContext context) {
         long leftMs = Math.max(0, (context.deadlineNanos() - time.nanoseconds()) / 1_000_000);
         controller
-                .forward(
-                        context,
-                        new CreateTopicsRequestData().setTopics(creatable).setTimeoutMs((int)
+                .forward(context, new CreateTopicsRequestData().setTopics(asked).setTimeoutMs((int)
                                 Math.min(leftMs, Integer.MAX_VALUE)))
                 .whenComplete((response, failure) -> answered(topics, response, failure, context.deadlineNanos()));
     }

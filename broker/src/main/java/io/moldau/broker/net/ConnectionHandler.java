@@ -2,40 +2,29 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.delayed.Deadlines.Deadline;
-import io.moldau.broker.request.NodeRequest;
-import io.moldau.broker.request.NodeRequestHandler;
-import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestMetrics.Closed;
-import io.moldau.broker.request.RequestRouter;
-import io.moldau.common.ApiException;
-import io.moldau.common.Errors;
-import io.moldau.wire.netty.ByteBufReadable;
+import io.moldau.broker.sasl.Identity;
+import io.moldau.broker.sasl.LoginState;
 import io.moldau.wire.protocol.ApiKey;
-import io.moldau.wire.protocol.ErrorCodes;
-import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection: cuts frames, hands each request to the router on this very thread, and sends answers in order.
+/// One connection: has frames cut ([FrameReceiver]), each request served on this very thread ([RequestDispatcher]),
+/// and answers sent in order ([ResponseSender]). Decides when to read, when to send and when to end.
 ///
 /// A request may be served while an earlier one of the same connection still waits (long poll, acks=all). Reading
 /// stops, and nothing is dropped, while any bound is reached: open requests of the connection, the node's request
@@ -44,48 +33,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
-    /// What every connection of a server shares.
-    record Shared(
-            RequestRouter router,
-            NodeRequestHandler nodeRequests,
-            RequestMetrics metrics,
-            RequestMemory memory,
-            UnsentMemory unsent,
-            ConnectionLimits limits,
-            NetworkConfig config,
-            Function<EventLoop, Deadlines> deadlines) {}
-
-    /// A frame of this size is received into one buffer at once; a larger one grows by doubling as its bytes come,
-    /// so that a length alone cannot claim memory.
-    private static final int EAGER_FRAME_BYTES = 4 * 1024 * 1024;
-
     /// Answers are sent when a burst ends, or when there are this many bytes of them.
     private static final int FLUSH_BYTES = 256 * 1024;
 
     private static final long STALL_SECONDS = 10;
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
-    private static final int LENGTH_BYTES = 4;
-    private static final int SHORTEST_HEADER_BYTES = 2 + 2 + 4 + 2;
 
-    private final Shared shared;
+    private final ConnectionSurroundings shared;
     private final String listenerName;
-    private final ReceiveAllocator receive;
+    private final ListenerLimits limits;
+    private final LoginState login;
+    private final ConnectionClient client;
+    private final ConnectionMemory memory;
+    private final FrameReceiver frames;
     private final ResponseSequencer<ServerRequest> sequencer = new ResponseSequencer<>();
-    private final AnsweredErrors errors;
+    private final RequestDispatcher requests;
 
     private @Nullable ChannelHandlerContext context;
-    private @Nullable ResponseEncoder encoder;
-    private String clientAddress = "";
+    private @Nullable ResponseSender responses;
     private @Nullable Deadlines deadlines;
     private @Nullable Deadline idleness;
     private @Nullable Deadline stallWatch;
-
-    /// The frame being received: starts with its length, writer index behind what has come. Its capacity is
-    /// reserved.
-    private @Nullable ByteBuf unfinished;
-
-    /// Bytes being served, or left over when a bound stopped that.
-    private @Nullable ByteBuf unparsed;
+    private @Nullable Deadline loginWatch;
 
     private long lastActivityNanos;
     private boolean counted;
@@ -95,31 +64,36 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean paused;
     private boolean waitsForMemory;
     private boolean flushPosted;
-    private boolean drainAwaited;
 
-    /// What this connection adds to the count of unsent bytes.
-    private long unsentBytes;
-    private @Nullable Runnable whenEnded;
-    private @Nullable String lastClientId;
-    private byte[] lastClientIdBytes = {};
+    /// Until when a quota keeps this side from reading; 0 if none does.
+    private long throttledUntilNanos;
 
-    ConnectionHandler(Shared shared, String listenerName, ReceiveAllocator receive) {
+    private @Nullable Deadline throttle;
+
+    ConnectionHandler(
+            ConnectionSurroundings shared,
+            String listenerName,
+            ListenerLimits limits,
+            LoginState login,
+            ReceiveAllocator receive) {
         this.shared = shared;
+        this.limits = limits;
         this.listenerName = listenerName;
-        this.receive = receive;
-        this.errors = new AnsweredErrors(shared.metrics);
+        this.login = login;
+        this.client = new ConnectionClient(listenerName, login, shared.access());
+        this.memory = new ConnectionMemory(shared.memory(), shared.strangers(), login.isStranger());
+        this.frames = new FrameReceiver(receive, memory, shared.config());
+        this.requests = new RequestDispatcher(this, client, memory, sequencer, shared);
     }
 
-    String listenerName() {
-        return listenerName;
+    /// Who speaks here.
+    ConnectionClient client() {
+        return client;
     }
 
-    String principal() {
-        return "User:ANONYMOUS";
-    }
-
-    String clientAddress() {
-        return clientAddress;
+    /// From the next request on the client is this principal, by its certificate. On the event loop.
+    void authenticatedAs(String who) {
+        login.certifiedAs(who);
     }
 
     Executor executor() {
@@ -150,25 +124,37 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return of;
     }
 
+    private ResponseSender responses() {
+        ResponseSender of = responses;
+        if (of == null) {
+            throw new IllegalStateException("not attached to a channel");
+        }
+        return of;
+    }
+
     // --- life ---
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        encoder = new ResponseEncoder(ctx.alloc());
+        responses = new ResponseSender(ctx, shared.metrics(), shared.unsent(), this::resume);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
-        clientAddress = EventLoops.addressOf(ctx.channel());
-        deadlines = shared.deadlines.apply(ctx.channel().eventLoop());
-        switch (shared.limits.open(clientAddress)) {
+        String clientAddress = EventLoops.addressOf(ctx.channel());
+        client.connectedFrom(clientAddress, EventLoops.portOf(ctx.channel()));
+        deadlines = shared.deadlines().apply(ctx.channel().eventLoop());
+        switch (shared.limits().open(listenerName, limits, clientAddress)) {
             case ACCEPTED -> {
                 counted = true;
-                shared.metrics.connectionOpened(listenerName);
+                shared.metrics().connectionOpened(listenerName);
                 lastActivityNanos = deadlines().nowNanos();
-                if (shared.config.idleMs() > 0) {
-                    watchIdleness(TimeUnit.MILLISECONDS.toNanos(shared.config.idleMs()));
+                if (shared.config().idleMs() > 0) {
+                    watchIdleness(TimeUnit.MILLISECONDS.toNanos(shared.config().idleMs()));
+                }
+                if (login.isStranger()) {
+                    watchLogin();
                 }
                 super.channelActive(ctx);
             }
@@ -179,8 +165,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void watchIdleness(long delayNanos) {
         idleness = deadlines().after(delayNanos, () -> {
-            long idleNanos = TimeUnit.MILLISECONDS.toNanos(shared.config.idleMs());
-            long left = sequencer.open() > 0
+            long idleNanos = TimeUnit.MILLISECONDS.toNanos(shared.config().idleMs());
+            long left = sequencer.open() > 0 || throttle != null
                     ? idleNanos
                     : lastActivityNanos + idleNanos - deadlines().nowNanos();
             if (left > 0) {
@@ -191,12 +177,30 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         });
     }
 
+    /// Nobody may stand at the door for ever.
+    private void watchLogin() {
+        loginWatch = deadlines()
+                .after(TimeUnit.MILLISECONDS.toNanos(shared.config().strangers().loginTimeoutMs()), () -> {
+                    if (login.isStranger()) {
+                        drop(Closed.LOGIN_TIMEOUT, "no login within moldau.login.timeout.ms");
+                    }
+                });
+    }
+
+    /// Ends the session if it rests on what is no more. On the event loop.
+    void endSession(Predicate<Identity> over) {
+        Identity identity = login.identity();
+        if (!closed && identity != null && over.test(identity)) {
+            drop(Closed.SESSION_ENDED, "the credentials of " + identity.principal() + " were taken away");
+        }
+    }
+
     private void drop(Closed cause, String reason) {
         if (closed) {
             return;
         }
-        LOG.debug("Closing connection listener={} peer={}: {}", listenerName, clientAddress, reason);
-        shared.metrics.connectionDropped(listenerName, cause);
+        LOG.debug("Closing connection listener={} peer={}: {}", listenerName, client.address(), reason);
+        shared.metrics().connectionDropped(listenerName, cause);
         tearDown();
         attached().close();
     }
@@ -215,14 +219,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// The peer sent what cannot be served: nothing more is read, and the connection closes once the requests
     /// before are answered.
     private void refuse(Closed cause, String reason) {
-        LOG.debug("Refusing a frame listener={} peer={}: {}", listenerName, clientAddress, reason);
-        shared.metrics.connectionDropped(listenerName, cause);
+        LOG.debug("Refusing a frame listener={} peer={}: {}", listenerName, client.address(), reason);
+        shared.metrics().connectionDropped(listenerName, cause);
         draining = true;
         pause();
-        if (unparsed != null) {
-            unparsed.release();
-            unparsed = null;
-        }
+        frames.dropUnparsed();
         closeIfDrained();
     }
 
@@ -253,7 +254,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         closed = true;
         if (paused) {
-            shared.metrics.readingResumed(listenerName);
+            shared.metrics().readingResumed(listenerName);
         }
         if (idleness != null) {
             idleness.cancel();
@@ -261,41 +262,38 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (stallWatch != null) {
             stallWatch.cancel();
         }
+        if (loginWatch != null) {
+            loginWatch.cancel();
+        }
+        if (throttle != null) {
+            throttle.cancel();
+        }
         if (counted) {
-            shared.limits.close(clientAddress);
-            shared.metrics.connectionClosed(listenerName);
+            shared.limits().close(listenerName, client.address());
+            shared.metrics().connectionClosed(listenerName);
         }
-        if (unfinished != null) {
-            takeUnfinished().release();
-        }
-        if (unparsed != null) {
-            unparsed.release();
-            unparsed = null;
-        }
+        frames.close();
         ServerRequest request;
         while ((request = sequencer.poll()) != null) {
-            shared.memory.release(request.bytes());
+            memory.release(request.bytes());
             ResponseEncoder.release(request.response(), request.apiVersion());
             request.dropResponse();
             request.giveUpWaiting();
         }
-        if (encoder != null) {
-            encoder.close();
+        if (responses != null) {
+            responses.close();
         }
-        owe(0);
-        if (whenEnded != null) {
-            whenEnded.run();
-        }
+        requests.connectionEnded();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("Connection failed listener={} peer={}: {}", listenerName, clientAddress, cause.toString());
+            LOG.debug("Connection failed listener={} peer={}: {}", listenerName, client.address(), cause.toString());
         } else {
-            LOG.error("Unexpected failure on a connection listener={} peer={}", listenerName, clientAddress, cause);
+            LOG.error("Unexpected failure on a connection listener={} peer={}", listenerName, client.address(), cause);
         }
-        drop(Closed.ERROR, "failure: " + cause);
+        drop(cause instanceof SSLException ? Closed.TLS : Closed.ERROR, "failure: " + cause);
     }
 
     // --- in ---
@@ -309,20 +307,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         inBurst = true;
         lastActivityNanos = deadlines().nowNanos();
-        if (buffer == unfinished) {
-            buffer.release(); // the reference the allocator took for this read; the frame's own one remains
-            if (buffer.isWritable() && !beginsWithWholeFrame(buffer)) {
-                return;
+        if (frames.isUnfinished(buffer)) {
+            if (frames.continued(buffer)) {
+                parseUnlessPaused();
             }
-            unparsed = takeUnfinished();
-        } else {
-            // Bytes that are left come from a read that was under way when reading stopped, or from a handler in front
-            // of this one that does not read into our buffers.
-            ByteBuf left = unfinished != null ? takeUnfinished() : unparsed;
-            unparsed = left == null ? buffer : join(left, buffer);
+            return;
         }
-        if (!paused) {
-            parse();
+        // Bytes that were not read into our buffers come from a read that was under way when reading stopped, or from
+        // TLS.
+        while (frames.fillFrom(buffer)) {
+            parseUnlessPaused();
+        }
+        if (closed || draining) {
+            buffer.release();
+        } else {
+            frames.add(buffer);
+            parseUnlessPaused();
         }
     }
 
@@ -340,90 +340,84 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         super.channelWritabilityChanged(ctx);
     }
 
-    private boolean beginsWithWholeFrame(ByteBuf buffer) {
-        return buffer.readableBytes() >= LENGTH_BYTES
-                && buffer.readableBytes() - LENGTH_BYTES >= buffer.getInt(buffer.readerIndex());
+    private void parseUnlessPaused() {
+        if (!paused) {
+            parse();
+        }
     }
 
-    private ByteBuf takeUnfinished() {
-        ByteBuf frame = Objects.requireNonNull(unfinished);
-        unfinished = null;
-        receive.continueInto(null);
-        shared.memory.release(frame.capacity());
-        return frame;
-    }
-
-    private ByteBuf join(ByteBuf first, ByteBuf second) {
-        ByteBuf joined = attached().alloc().directBuffer(first.readableBytes() + second.readableBytes());
-        joined.writeBytes(first).writeBytes(second);
-        first.release();
-        second.release();
-        return joined;
-    }
-
-    /// Serves the whole frames in `unparsed`, then makes what is left the unfinished frame. Stops early at a bound.
+    /// Serves the whole frames that have come. Stops early at a bound.
     private void parse() {
-        while (!closed && !draining && unparsed != null) {
-            ByteBuf buffer = unparsed;
-            if (buffer.readableBytes() < LENGTH_BYTES) {
-                if (!buffer.isReadable() || receiveRest(buffer, ReceiveAllocator.SMALL_BYTES)) {
-                    unparsed = null;
-                    buffer.release();
+        while (!closed && !draining) {
+            if (memory.isStrangers() && !login.isStranger() && reservesNothing()) {
+                memory.leaveStrangers();
+            }
+            if (throttle != null && frames.hasUnparsed()) {
+                pause(); // a frame that has only begun waits too, and so reserves no memory
+                return;
+            }
+            switch (frames.next(requests.leastBytes())) {
+                case INCOMPLETE -> {
+                    watchStall();
+                    return;
                 }
-                return;
-            }
-            int length = buffer.getInt(buffer.readerIndex());
-            if (length < SHORTEST_HEADER_BYTES || length > shared.config.requestMaxBytes()) {
-                refuse(
-                        Closed.BAD_FRAME,
-                        "a frame of " + length + " bytes, socket.request.max.bytes is "
-                                + shared.config.requestMaxBytes() + ForeignProtocol.hint(length));
-                return;
-            }
-            if (buffer.readableBytes() < LENGTH_BYTES + length) {
-                if (receiveRest(buffer, LENGTH_BYTES + length)) {
-                    unparsed = null;
-                    buffer.release();
+                case NO_MEMORY -> {
+                    awaitMemory();
+                    return;
                 }
-                return;
+                case BAD_LENGTH -> {
+                    refuse(Closed.BAD_FRAME, frames.complaint());
+                    return;
+                }
+                case FRAME -> {
+                    if (mustPause()) {
+                        pause();
+                        return;
+                    }
+                    if (!memory.tryReserve(frames.length())) {
+                        awaitMemory();
+                        return;
+                    }
+                    serveNext();
+                }
             }
-            if (mustPause() || !reserveMemory(length)) {
-                pause();
-                return;
-            }
-            int start = buffer.readerIndex() + LENGTH_BYTES;
-            buffer.readerIndex(start + length);
-            serve(buffer, start, length);
         }
     }
 
-    /// Copies the beginning of a frame to a buffer of its own, which the next reads fill. False, and reading stops,
-    /// if there is no memory for it now.
-    private boolean receiveRest(ByteBuf buffer, int needed) {
-        int capacity = Math.min(needed, Math.max(EAGER_FRAME_BYTES, 2 * buffer.readableBytes()));
-        if (!reserveMemory(capacity)) {
-            pause();
-            return false;
+    private boolean reservesNothing() {
+        return sequencer.open() == 0 && frames.unfinished() == null;
+    }
+
+    private void serveNext() {
+        int length = frames.length();
+        ByteBuf buffer = frames.take();
+        var refusal = requests.serve(buffer, buffer.readerIndex() - length, length, lastActivityNanos);
+        if (refusal == null) {
+            return;
         }
-        ByteBuf frame = attached().alloc().directBuffer(capacity, capacity);
-        frame.writeBytes(buffer);
-        unfinished = frame;
-        receive.continueInto(frame);
-        if (stallWatch == null) {
+        if (refusal.atOnce()) {
+            drop(refusal.cause(), refusal.reason());
+        } else {
+            refuse(refusal.cause(), refusal.reason());
+        }
+    }
+
+    private void watchStall() {
+        ByteBuf frame = frames.unfinished();
+        if (frame != null && stallWatch == null) {
             watchStall(frame, frame.writerIndex());
         }
-        return true;
     }
 
     /// A peer that begins a frame and does not go on holds memory that others wait for: then its connection goes.
     private void watchStall(ByteBuf frame, int received) {
         stallWatch = deadlines().after(STALL_NANOS, () -> {
             stallWatch = null;
-            ByteBuf now = unfinished;
+            ByteBuf now = frames.unfinished();
             if (now == null) {
                 return;
             }
-            if (now == frame && now.writerIndex() == received && shared.memory.isContended()) {
+            if (now == frame && now.writerIndex() == received && throttle == null && memory.isContended()) {
                 drop(
                         Closed.STALLED,
                         "no byte of a frame that has begun for " + STALL_SECONDS + " s, and memory is short");
@@ -434,30 +428,30 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private boolean mustPause() {
-        return sequencer.open() >= shared.config.maxRequestsInFlight()
+        // Each step of a login rests on the one before.
+        return throttle != null
+                || sequencer.open()
+                        >= (memory.isStrangers() ? 1 : shared.config().maxRequestsInFlight())
                 || !attached().channel().isWritable()
-                || (unsentBytes > 0 && shared.unsent.isOver());
+                || (responses().isPeerBehind() && shared.unsent().isOver());
     }
 
-    /// False when the node's request memory is used up; parsing goes on when some is free.
-    private boolean reserveMemory(long bytes) {
-        if (shared.memory.tryReserve(bytes)) {
-            return true;
-        }
+    /// The memory for requests is used up; parsing goes on when some is free.
+    private void awaitMemory() {
         if (!waitsForMemory) {
             waitsForMemory = true;
-            shared.memory.whenReleased(() -> executor().execute(() -> {
+            memory.whenReleased(() -> executor().execute(() -> {
                 waitsForMemory = false;
                 resume();
             }));
         }
-        return false;
+        pause();
     }
 
     private void pause() {
         if (!paused) {
             paused = true;
-            shared.metrics.readingPaused(listenerName);
+            shared.metrics().readingPaused(listenerName);
             attached().channel().config().setAutoRead(false);
         }
     }
@@ -467,7 +461,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         paused = false;
-        shared.metrics.readingResumed(listenerName);
+        shared.metrics().readingResumed(listenerName);
         boolean ownBurst = !inBurst;
         inBurst = true;
         parse();
@@ -479,165 +473,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// The client has used up a quota: nothing is read from it for so long (KIP-219).
+    private void throttle(int ms) {
+        long now = deadlines().nowNanos();
+        long until = now + TimeUnit.MILLISECONDS.toNanos(ms);
+        if (throttle != null && until - throttledUntilNanos <= 0) {
+            return;
+        }
+        if (throttle != null) {
+            throttle.cancel();
+        }
+        throttledUntilNanos = until;
+        throttle = deadlines().after(until - now, () -> {
+            throttle = null;
+            resume();
+        });
+        pause();
+    }
+
     private void endBurst() {
         inBurst = false;
         if (!closed) {
             flush();
         }
-    }
-
-    private void serve(ByteBuf buffer, int start, int length) {
-        short apiKey = buffer.getShort(start);
-        short apiVersion = buffer.getShort(start + Short.BYTES);
-        ApiKey api = shared.router.find(apiKey, apiVersion);
-        if (api == null) {
-            if (apiVersion == 0 && shared.nodeRequests.serves(apiKey)) {
-                serveNode(buffer, start, length);
-                return;
-            }
-            shared.memory.release(length);
-            refuse(Closed.BAD_REQUEST, "API key " + apiKey + " version " + apiVersion + " is not served here");
-            return;
-        }
-        var body = new ByteBufReadable(buffer.slice(start, length));
-        ServerRequest request = null;
-        try {
-            body.skip(Short.BYTES + Short.BYTES);
-            int correlationId = body.readInt();
-            String clientId = readClientId(buffer, start, body);
-            if (api.requestHeaderVersion(apiVersion) >= 2) {
-                body.skipTaggedFields();
-            }
-            request = new ServerRequest(this, api, apiVersion, correlationId, clientId, lastActivityNanos, length);
-            sequencer.add(request);
-            shared.metrics.requestReceived(api, apiVersion, length);
-            shared.router.dispatch(request, body);
-            if (!request.isAnswered()) {
-                request.handled(deadlines().nowNanos());
-            }
-        } catch (MalformedMessageException e) {
-            if (request == null) {
-                shared.memory.release(length);
-            } else {
-                request.abandon();
-            }
-            refuse(Closed.BAD_REQUEST, "malformed " + api + " request version " + apiVersion + ": " + e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error(
-                    "Handler failed apiKey={} version={} listener={} peer={}",
-                    api,
-                    apiVersion,
-                    listenerName,
-                    clientAddress,
-                    e);
-            drop(Closed.ERROR, "handler of " + api + " failed: " + e);
-        }
-    }
-
-    /// Hands on one of the nodes' own requests. Its bytes are copied: it may be worked on long after the connection has
-    /// gone, and some of them are never answered.
-    private void serveNode(ByteBuf buffer, int start, int length) {
-        var in = new ByteBufReadable(buffer.slice(start, length));
-        ServerRequest place = null;
-        try {
-            short key = in.readShort();
-            in.skip(Short.BYTES);
-            int correlationId = in.readInt();
-            in.skip(Math.max(0, in.readShort()));
-            in.skipTaggedFields();
-            place = new ServerRequest(this, null, (short) 0, correlationId, null, lastActivityNanos, length);
-            sequencer.add(place);
-            ServerRequest answered = place;
-            ByteBuffer body = ByteBuffer.wrap(in.readBytes(in.remaining()));
-            shared.nodeRequests
-                    .handle(new OwnRequest(key, body))
-                    .whenComplete((answer, failure) -> answered.respond(
-                            failure == null ? NodeAnswer.of(answer) : NodeAnswer.of(asApiException(key, failure))));
-        } catch (MalformedMessageException e) {
-            if (place == null) {
-                shared.memory.release(length);
-            } else {
-                place.abandon();
-            }
-            refuse(Closed.BAD_REQUEST, "malformed request of a node: " + e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("Handler of nodes' requests failed listener={} peer={}", listenerName, clientAddress, e);
-            drop(Closed.ERROR, "handler of nodes' requests failed: " + e);
-        }
-    }
-
-    private static ApiException asApiException(short key, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof ApiException api) {
-            return api;
-        }
-        LOG.error("request of a node failed key={}", key, cause);
-        return new ApiException(Errors.UNKNOWN_SERVER_ERROR, String.valueOf(cause.getMessage()));
-    }
-
-    private final class OwnRequest implements NodeRequest {
-        private final short key;
-        private final ByteBuffer body;
-
-        OwnRequest(short key, ByteBuffer body) {
-            this.key = key;
-            this.body = body;
-        }
-
-        @Override
-        public short key() {
-            return key;
-        }
-
-        @Override
-        public ByteBuffer body() {
-            return body;
-        }
-
-        @Override
-        public String principal() {
-            return ConnectionHandler.this.principal();
-        }
-
-        @Override
-        public String clientAddress() {
-            return clientAddress;
-        }
-
-        @Override
-        public void whenConnectionEnds(Runnable action) {
-            whenEnded = action;
-        }
-    }
-
-    /// The client id, which hardly ever changes within a connection, without making the string anew.
-    private @Nullable String readClientId(ByteBuf buffer, int start, ByteBufReadable body) {
-        int length = body.readShort();
-        if (length < 0) {
-            return null;
-        }
-        if (length > body.remaining()) {
-            throw new MalformedMessageException("client id of " + length + " bytes in a frame that ends before it");
-        }
-        int at = start + SHORTEST_HEADER_BYTES;
-        if (length == lastClientIdBytes.length && equalBytes(buffer, at, lastClientIdBytes)) {
-            body.skip(length);
-            return lastClientId;
-        }
-        byte[] bytes = body.readBytes(length);
-        lastClientIdBytes = bytes;
-        lastClientId = new String(bytes, StandardCharsets.UTF_8);
-        return lastClientId;
-    }
-
-    private static boolean equalBytes(ByteBuf buffer, int at, byte[] expected) {
-        for (int i = 0; i < expected.length; i++) {
-            if (buffer.getByte(at + i) != expected[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     // --- out ---
@@ -673,7 +531,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void send(ServerRequest request) {
-        shared.memory.release(request.bytes());
+        memory.release(request.bytes());
         String reason = request.disconnectReason();
         if (reason != null) {
             flush();
@@ -682,92 +540,51 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         Message response = request.response();
         ApiKey api = request.api();
+        if (api != null) {
+            int throttleMs = ConnectionQuota.throttleMs(request, api, response, request.answeredNanos());
+            if (throttleMs > 0) {
+                throttle(throttleMs);
+            }
+        }
         int bytes = 0;
         if (response != null) {
             try {
-                bytes = api == null
-                        ? encoder().encode(request.correlationId(), response)
-                        : encoder().encode(api, request.apiVersion(), request.correlationId(), response);
+                bytes = responses().add(request, response);
             } catch (RuntimeException | IOException e) {
                 LOG.error(
                         "Response cannot be sent apiKey={} version={} peer={}",
                         api,
                         request.apiVersion(),
-                        clientAddress,
+                        client.address(),
                         e);
                 drop(Closed.ERROR, "response of " + api + " cannot be sent: " + e);
                 return;
             }
-            if (api != null) {
-                errors.api = api;
-                response.errorCodes(errors);
-            }
             request.dropResponse();
-            if (encoder().unflushed() > FLUSH_BYTES) {
+            if (responses().unflushed() > FLUSH_BYTES) {
                 flush(); // a burst of small requests can ask for any number of large answers
             }
         }
         if (api != null) {
             long handled = request.handledNanos();
             long answered = request.answeredNanos();
-            shared.metrics.requestCompleted(
-                    api,
-                    request.apiVersion(),
-                    handled - request.receivedNanos(),
-                    answered - handled,
-                    deadlines().nowNanos() - answered,
-                    bytes);
+            shared.metrics()
+                    .requestCompleted(
+                            api,
+                            request.apiVersion(),
+                            handled - request.receivedNanos(),
+                            answered - handled,
+                            deadlines().nowNanos() - answered,
+                            bytes);
         }
-    }
-
-    /// Counts the errors in the answers of this connection. One object for all of them.
-    private static final class AnsweredErrors implements ErrorCodes {
-        private final RequestMetrics metrics;
-        private @Nullable ApiKey api;
-
-        AnsweredErrors(RequestMetrics metrics) {
-            this.metrics = metrics;
+        if (login.isFailed() && !draining) {
+            refuse(Closed.LOGIN_FAILED, "the login failed");
         }
-
-        @Override
-        public void add(short code) {
-            metrics.errorAnswered(Objects.requireNonNull(api), code);
-        }
-    }
-
-    private ResponseEncoder encoder() {
-        return Objects.requireNonNull(encoder);
     }
 
     private void flush() {
-        ChannelHandlerContext ctx = attached();
-        if (!encoder().flush(ctx)) {
-            return;
+        if (responses().flush()) {
+            lastActivityNanos = deadlines().nowNanos();
         }
-        lastActivityNanos = deadlines().nowNanos();
-        ChannelOutboundBuffer outbound = ctx.channel().unsafe().outboundBuffer();
-        long left = outbound == null ? 0 : outbound.totalPendingWriteBytes();
-        if (left == 0) {
-            return; // as nearly always: the socket took everything
-        }
-        owe(left);
-        if (!drainAwaited) {
-            drainAwaited = true;
-            ctx.write(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-                drainAwaited = false;
-                owe(0);
-                if (sent.isSuccess()) {
-                    resume();
-                }
-            });
-            ctx.flush();
-        }
-    }
-
-    /// The peer has so many bytes to take. More may be under way behind those that are waited for; they are counted
-    /// at the next flush.
-    private void owe(long bytes) {
-        shared.unsent.add(bytes - unsentBytes);
-        unsentBytes = bytes;
     }
 }

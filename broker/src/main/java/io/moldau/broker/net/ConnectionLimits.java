@@ -3,7 +3,8 @@ package io.moldau.broker.net;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Counts open connections per address and in all. Guarded by its own monitor; called once per connection each way.
+/// Counts open connections by address, by listener and in all. Guarded by its own monitor; called once per connection
+/// each way.
 final class ConnectionLimits {
 
     /// What becomes of a new connection.
@@ -17,6 +18,7 @@ final class ConnectionLimits {
     private final int maxPerIp;
     private final Map<String, Integer> overrides;
     private final Map<String, Integer> open = new HashMap<>();
+    private final Map<String, Integer> ofListeners = new HashMap<>();
     private int total;
 
     /// @param overrides limits of single addresses, as they look in an address and not as host names
@@ -26,8 +28,9 @@ final class ConnectionLimits {
         this.overrides = overrides;
     }
 
-    synchronized Admission open(String address) {
-        if (total >= max) {
+    synchronized Admission open(String listener, ListenerLimits limits, String address) {
+        int onListener = ofListeners.getOrDefault(listener, 0);
+        if (onListener >= limits.maxConnections() || (total >= max && !limits.ofBrokers())) {
             return Admission.TOO_MANY;
         }
         int here = open.getOrDefault(address, 0);
@@ -35,12 +38,14 @@ final class ConnectionLimits {
             return Admission.TOO_MANY_PER_IP;
         }
         open.put(address, here + 1);
+        ofListeners.put(listener, onListener + 1);
         total++;
         return Admission.ACCEPTED;
     }
 
-    synchronized void close(String address) {
+    synchronized void close(String listener, String address) {
         total--;
+        ofListeners.merge(listener, -1, Integer::sum);
         if (open.merge(address, -1, Integer::sum) == 0) {
             open.remove(address);
         }

@@ -41,6 +41,7 @@ public final class EventLoops implements AutoCloseable {
     private static final int SMALL_CACHE = 256;
     private static final int NORMAL_CACHE = 64;
 
+    private final Time time;
     private final EventLoopGroup group;
     private final boolean epoll;
     private final Map<EventExecutor, LoopDeadlines> deadlines;
@@ -48,6 +49,7 @@ public final class EventLoops implements AutoCloseable {
 
     /// @param threads 0 means one per core
     public EventLoops(int threads, Time time) {
+        this.time = time;
         int count = threads > 0 ? threads : Runtime.getRuntime().availableProcessors();
         this.epoll = Epoll.isAvailable();
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -85,6 +87,11 @@ public final class EventLoops implements AutoCloseable {
                 PlatformDependent.usedDirectMemory());
     }
 
+    /// The clock of their deadlines.
+    Time time() {
+        return time;
+    }
+
     EventLoopGroup group() {
         return group;
     }
@@ -117,6 +124,11 @@ public final class EventLoops implements AutoCloseable {
         return channel.remoteAddress() instanceof InetSocketAddress address && address.getAddress() != null
                 ? address.getAddress().getHostAddress()
                 : String.valueOf(channel.remoteAddress());
+    }
+
+    /// The port at the other end; 0 if there is none.
+    static int portOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
     }
 
     /// Stops the threads, once all servers on them are closed.

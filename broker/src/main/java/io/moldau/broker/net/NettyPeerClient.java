@@ -26,7 +26,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +42,11 @@ final class NettyPeerClient implements PeerClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerClient.class);
 
+    private static final long LOGIN_STEP_TIMEOUT_MS = 10_000;
+
+    /// A session is renewed when so much of it is over: what is under way at the other node has to be answered first.
+    private static final int SESSION_TENTHS = 7;
+
     private final EventLoops loops;
     private final EventLoop loop;
     private final PeerAddresses addresses;
@@ -47,6 +54,8 @@ final class NettyPeerClient implements PeerClient {
     private final int port;
     private final byte[] clientId;
     private final PeerLimits limits;
+    private final @Nullable PeerTls tls;
+    private final @Nullable PeerLogin login;
     private final AtomicInteger correlationIds = new AtomicInteger();
     private final AtomicInteger open = new AtomicInteger();
 
@@ -55,6 +64,12 @@ final class NettyPeerClient implements PeerClient {
     private final Deque<Pending> sent = new ArrayDeque<>();
     private @Nullable Link link;
     private boolean connecting;
+
+    /// Requests wait as long as this node logs in on the connection, also when it does so again.
+    private boolean loggingIn;
+
+    private @Nullable Deadline nextLogin;
+    private String lastRefusal = "";
     private boolean closed;
 
     NettyPeerClient(
@@ -64,7 +79,11 @@ final class NettyPeerClient implements PeerClient {
             String host,
             int port,
             String clientId,
-            PeerLimits limits) {
+            PeerLimits limits,
+            @Nullable PeerTls tls,
+            @Nullable PeerLogin login) {
+        this.tls = tls;
+        this.login = login;
         this.loops = loops;
         this.loop = loop;
         this.addresses = addresses;
@@ -181,6 +200,8 @@ final class NettyPeerClient implements PeerClient {
         if (now == null) {
             unsent.add(pending);
             connect();
+        } else if (loggingIn) {
+            unsent.add(pending);
         } else {
             now.send(pending);
         }
@@ -265,10 +286,89 @@ final class NettyPeerClient implements PeerClient {
             return;
         }
         link = attempt;
+        PeerLogin needed = login;
+        if (needed == null) {
+            sendWaiting(attempt);
+        } else {
+            logIn(needed, attempt);
+        }
+    }
+
+    private void sendWaiting(Link ready) {
         Pending next;
         while ((next = unsent.poll()) != null) {
-            attempt.send(next);
+            ready.send(next);
         }
+    }
+
+    /// Logs in, and again before the session ends (KIP-368). What is under way goes on meanwhile.
+    private void logIn(PeerLogin needed, Link on) {
+        loggingIn = true;
+        needed.run(host, new PeerLogin.Wire() {
+                    @Override
+                    public <R extends Message> CompletableFuture<R> ask(
+                            short version, Message request, Class<R> response) {
+                        return askForLogin(on, version, request, response);
+                    }
+                })
+                .whenComplete(
+                        (sessionMs, failure) -> execute(() -> loggedIn(needed, on, sessionMs, failure), () -> {}));
+    }
+
+    private <R extends Message> CompletableFuture<R> askForLogin(
+            Link on, short version, Message request, Class<R> response) {
+        ApiKey api = Objects.requireNonNull(ApiKey.forId(request.apiKey()));
+        var pending = new KafkaPending(api, version, correlationIds.getAndIncrement());
+        open.incrementAndGet();
+        pending.frame = encode(api, version, pending.correlationId, request);
+        execute(
+                () -> {
+                    if (link != on) {
+                        pending.releaseFrame();
+                        pending.fail(Errors.NETWORK_EXCEPTION, "the connection ended during the login");
+                        return;
+                    }
+                    pending.deadline = loops.deadlinesOf(loop)
+                            .after(
+                                    TimeUnit.MILLISECONDS.toNanos(LOGIN_STEP_TIMEOUT_MS),
+                                    () -> timedOut(pending, LOGIN_STEP_TIMEOUT_MS));
+                    on.send(pending);
+                },
+                pending::releaseFrame);
+        return pending.answer.thenApply(answer -> {
+            try (answer) {
+                return answer.as(response);
+            }
+        });
+    }
+
+    private void loggedIn(PeerLogin as, Link on, @Nullable Long sessionMs, @Nullable Throwable failure) {
+        if (link != on) {
+            return; // it ended, and whoever waited was told
+        }
+        if (failure != null || sessionMs == null) {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            String refusal = "the login as " + as.mechanism().user() + " by "
+                    + as.mechanism().name() + " failed: " + (cause == null ? "" : cause.getMessage());
+            if (!refusal.equals(lastRefusal)) {
+                lastRefusal = refusal;
+                LOG.warn("this node cannot log in at another host={} port={} reason=\"{}\"", host, port, refusal);
+            }
+            on.end(refusal);
+            return;
+        }
+        lastRefusal = "";
+        loggingIn = false;
+        if (sessionMs > 0) {
+            nextLogin = loops.deadlinesOf(loop)
+                    .after(TimeUnit.MILLISECONDS.toNanos(sessionMs) / 10 * SESSION_TENTHS, () -> {
+                        if (link == on) {
+                            logIn(as, on);
+                        }
+                    });
+        }
+        sendWaiting(on);
     }
 
     private void notConnected(Throwable cause) {
@@ -283,6 +383,11 @@ final class NettyPeerClient implements PeerClient {
     private void lost(Link ended, String reason) {
         if (link == ended) {
             link = null;
+            loggingIn = false;
+            if (nextLogin != null) {
+                nextLogin.cancel();
+                nextLogin = null;
+            }
             LOG.debug("connection ended host={} port={} reason=\"{}\"", host, port, reason);
             failAll(Errors.NETWORK_EXCEPTION, reason);
         }
@@ -295,7 +400,13 @@ final class NettyPeerClient implements PeerClient {
 
         void open(SocketChannel opened) {
             var receive = new ReceiveAllocator();
-            opened.config().setRecvByteBufAllocator(receive);
+            PeerTls secured = tls;
+            if (secured == null) {
+                opened.config().setRecvByteBufAllocator(receive);
+            } else {
+                // What is sent before the two have agreed waits in there.
+                TlsPipeline.connect(opened, secured, host, port);
+            }
             frames = new PeerFrames(limits.maxFrameBytes(), receive, this);
             channel = opened;
             opened.pipeline().addLast(frames);

@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.Reachability;
+import io.moldau.broker.sasl.PeerMechanism;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Clients of other nodes, on the event loops the node has anyway. Thread-safe.
 public final class NettyPeers implements PeerClients {
@@ -31,20 +33,51 @@ public final class NettyPeers implements PeerClients {
     private final PeerAddresses addresses;
     private final String clientIdPrefix;
     private final PeerLimits limits;
+    private final @Nullable PeerTls tls;
+    private final @Nullable PeerLogin login;
+
+    /// Without TLS.
+    public NettyPeers(EventLoops loops, Executor lookups, String clientIdPrefix, PeerLimits limits) {
+        this(loops, lookups, clientIdPrefix, limits, null);
+    }
 
     /// @param lookups where host names are looked up, which can take its time
     /// @param clientIdPrefix how this node calls itself
-    public NettyPeers(EventLoops loops, Executor lookups, String clientIdPrefix, PeerLimits limits) {
+    /// @param tls what connections are encrypted by; null if they are not
+    public NettyPeers(
+            EventLoops loops, Executor lookups, String clientIdPrefix, PeerLimits limits, @Nullable PeerTls tls) {
+        this(loops, new PeerAddresses(lookups), clientIdPrefix, limits, tls, null);
+    }
+
+    private NettyPeers(
+            EventLoops loops,
+            PeerAddresses addresses,
+            String clientIdPrefix,
+            PeerLimits limits,
+            @Nullable PeerTls tls,
+            @Nullable PeerLogin login) {
+        this.tls = tls;
+        this.login = login;
         this.loops = loops;
-        this.addresses = new PeerAddresses(lookups);
+        this.addresses = addresses;
         this.clientIdPrefix = clientIdPrefix;
         this.limits = limits;
+    }
+
+    /// The same for listeners where a node has to log in.
+    ///
+    /// @param mechanism null where it has not
+    /// @param work for what takes too long for an event loop
+    public NettyPeers loggingInBy(@Nullable PeerMechanism mechanism, Executor work) {
+        return mechanism == null
+                ? this
+                : new NettyPeers(loops, addresses, clientIdPrefix, limits, tls, new PeerLogin(mechanism, work));
     }
 
     @Override
     public PeerClient connect(String host, int port, String purpose) {
         return new NettyPeerClient(
-                loops, loops.group().next(), addresses, host, port, clientIdPrefix + "-" + purpose, limits);
+                loops, loops.group().next(), addresses, host, port, clientIdPrefix + "-" + purpose, limits, tls, login);
     }
 
     @Override

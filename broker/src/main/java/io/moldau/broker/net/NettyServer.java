@@ -1,8 +1,12 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.sasl.Identity;
+import io.moldau.broker.sasl.LoginState;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -20,6 +24,7 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,37 +39,59 @@ public final class NettyServer implements AutoCloseable {
 
     private static final long DRAIN_MS = 1000;
 
+    /// Strangers' requests may take this part of what everybody else's may, beside that.
+    private static final int STRANGERS_SHARE = 8;
+
     private final NetworkConfig config;
     private final EventLoops loops;
-    private final ConnectionHandler.Shared shared;
+    private final ConnectionRates rates;
+    private final ConnectionSurroundings shared;
     private final ChannelGroup connections = new DefaultChannelGroup("connections", GlobalEventExecutor.INSTANCE, true);
     private final Map<String, Channel> listeners = new LinkedHashMap<>();
 
     public NettyServer(NetworkConfig config, EventLoops loops, RequestRouter router, RequestMetrics metrics) {
-        this(config, loops, router, NodeRequestHandler.NONE, metrics);
+        this(
+                config,
+                loops,
+                router,
+                NodeRequestHandler.NONE,
+                ClientQuotas.NONE,
+                ConnectionRates.unlimited(),
+                metrics,
+                Access.OPEN);
     }
 
     /// @param nodeRequests serves what nodes ask of each other in their own way
+    /// @param quotas of the clients
+    /// @param rates at which connections may come
+    /// @param access what senders may do, and who hears of it
     public NettyServer(
             NetworkConfig config,
             EventLoops loops,
             RequestRouter router,
             NodeRequestHandler nodeRequests,
-            RequestMetrics metrics) {
+            ClientQuotas quotas,
+            ConnectionRates rates,
+            RequestMetrics metrics,
+            Access access) {
         this.config = config;
+        this.rates = rates;
         this.loops = loops;
-        this.shared = new ConnectionHandler.Shared(
+        this.shared = new ConnectionSurroundings(
                 router,
                 nodeRequests,
                 metrics,
                 new RequestMemory(config.requestMemoryBytes()),
+                new RequestMemory(config.requestMemoryBytes() / STRANGERS_SHARE),
                 new UnsentMemory(config.requestMemoryBytes()),
                 new ConnectionLimits(
                         config.maxConnections(),
                         config.maxConnectionsPerIp(),
                         byAddress(config.maxConnectionsPerIpOverrides())),
+                quotas,
                 config,
-                loops::deadlinesOf);
+                loops::deadlinesOf,
+                access);
     }
 
     /// The overrides by address where they are given by host name.
@@ -115,12 +142,20 @@ public final class NettyServer implements AutoCloseable {
                         new WriteBufferWaterMark(
                                 config.maxPendingResponseBytes() / 2, config.maxPendingResponseBytes()))
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, ResponseSize.ESTIMATOR)
+                .handler(new AcceptRate(listener.name(), listener.limits(), rates, shared.metrics(), loops.time()))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         var receive = new ReceiveAllocator();
-                        channel.config().setRecvByteBufAllocator(receive);
-                        channel.pipeline().addLast(new ConnectionHandler(shared, listener.name(), receive));
+                        var connection = new ConnectionHandler(
+                                shared, listener.name(), listener.limits(), LoginState.of(listener.hasSasl()), receive);
+                        TlsContexts tls = listener.tls();
+                        if (tls == null) {
+                            channel.config().setRecvByteBufAllocator(receive);
+                        } else {
+                            TlsPipeline.accept(channel, tls, connection, loops.deadlinesOf(channel.eventLoop()));
+                        }
+                        channel.pipeline().addLast(connection);
                         connections.add(channel);
                     }
                 });
@@ -167,6 +202,16 @@ public final class NettyServer implements AutoCloseable {
     /// Bytes of answers that peers have not taken yet, as of the last time each connection was written to.
     public long unsentBytes() {
         return shared.unsent().bytes();
+    }
+
+    /// Closes every connection whose login rests on what is no more.
+    public void endSessions(Predicate<Identity> over) {
+        for (Channel channel : connections) {
+            var handler = channel.pipeline().get(ConnectionHandler.class);
+            if (handler != null) {
+                channel.eventLoop().execute(() -> handler.endSession(over));
+            }
+        }
     }
 
     /// Accepts connections on every address that was reserved.

@@ -20,6 +20,7 @@ import java.util.Map;
 /// @param receiveBufferBytes `SO_RCVBUF` (`socket.receive.buffer.bytes`), -1 leaves it to the kernel
 /// @param sendBufferBytes `SO_SNDBUF` (`socket.send.buffer.bytes`), -1 leaves it to the kernel
 /// @param backlog connections the kernel completes before they are accepted (`socket.listen.backlog.size`)
+/// @param strangers for those who have not logged in, where that is asked for
 public record NetworkConfig(
         int eventLoops,
         int maxConnections,
@@ -32,7 +33,17 @@ public record NetworkConfig(
         int maxPendingResponseBytes,
         int receiveBufferBytes,
         int sendBufferBytes,
-        int backlog) {
+        int backlog,
+        Strangers strangers) {
+
+    /// Bounds of a connection before its login is done.
+    ///
+    /// @param requestMaxBytes largest frame accepted (`sasl.server.max.receive.size`)
+    /// @param loginTimeoutMs how long the login may take (`moldau.login.timeout.ms`)
+    public record Strangers(int requestMaxBytes, long loginTimeoutMs) {
+
+        public static final Strangers DEFAULTS = new Strangers(512 * 1024, 30_000L);
+    }
 
     /// Kafka's defaults where Kafka has the setting.
     public static final NetworkConfig DEFAULTS = new NetworkConfig(
@@ -47,7 +58,38 @@ public record NetworkConfig(
             1024 * 1024,
             -1,
             -1,
-            50);
+            50,
+            Strangers.DEFAULTS);
+
+    /// With what strangers may do by default.
+    public NetworkConfig(
+            int eventLoops,
+            int maxConnections,
+            int maxConnectionsPerIp,
+            Map<String, Integer> maxConnectionsPerIpOverrides,
+            long idleMs,
+            int requestMaxBytes,
+            long requestMemoryBytes,
+            int maxRequestsInFlight,
+            int maxPendingResponseBytes,
+            int receiveBufferBytes,
+            int sendBufferBytes,
+            int backlog) {
+        this(
+                eventLoops,
+                maxConnections,
+                maxConnectionsPerIp,
+                maxConnectionsPerIpOverrides,
+                idleMs,
+                requestMaxBytes,
+                requestMemoryBytes,
+                maxRequestsInFlight,
+                maxPendingResponseBytes,
+                receiveBufferBytes,
+                sendBufferBytes,
+                backlog,
+                Strangers.DEFAULTS);
+    }
 
     public NetworkConfig {
         maxConnectionsPerIpOverrides = Map.copyOf(maxConnectionsPerIpOverrides);
@@ -66,6 +108,7 @@ public record NetworkConfig(
                 maxPendingResponseBytes,
                 receiveBufferBytes,
                 sendBufferBytes,
-                backlog);
+                backlog,
+                strangers);
     }
 }

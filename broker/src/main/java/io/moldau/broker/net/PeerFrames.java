@@ -56,7 +56,25 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
                 parse(ctx, takeUnfinished());
             }
         } else {
-            parse(ctx, joined(ctx, takeUnfinished(), buffer));
+            receiveFromElsewhere(ctx, buffer);
+        }
+    }
+
+    /// Bytes that TLS has decrypted into a buffer of its own: they are added to the frame that has begun, and what is
+    /// behind it is parsed where it is.
+    private void receiveFromElsewhere(ChannelHandlerContext ctx, ByteBuf buffer) {
+        ByteBuf frame;
+        while ((frame = unfinished) != null && buffer.isReadable()) {
+            frame.writeBytes(buffer, Math.min(frame.writableBytes(), buffer.readableBytes()));
+            if (frame.isWritable() && !isWhole(frame)) {
+                break;
+            }
+            parse(ctx, takeUnfinished());
+        }
+        if (ended || !buffer.isReadable()) {
+            buffer.release();
+        } else {
+            parse(ctx, buffer);
         }
     }
 
@@ -70,14 +88,6 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
         unfinished = null;
         receive.continueInto(null);
         return frame;
-    }
-
-    private static ByteBuf joined(ChannelHandlerContext ctx, ByteBuf first, ByteBuf second) {
-        ByteBuf both = ctx.alloc().directBuffer(first.readableBytes() + second.readableBytes());
-        both.writeBytes(first).writeBytes(second);
-        first.release();
-        second.release();
-        return both;
     }
 
     private void parse(ChannelHandlerContext ctx, ByteBuf buffer) {
@@ -139,7 +149,16 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        end(ctx.channel(), String.valueOf(cause.getMessage()));
+        end(ctx.channel(), reasonOf(cause));
+    }
+
+    /// What a person can use: the decoder of TLS wraps the reason, and the library wraps it once more.
+    private static String reasonOf(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null && cause.getCause() != cause) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause == failure ? failure.getMessage() : "TLS: " + cause.getMessage());
     }
 
     private void finish() {

@@ -2,6 +2,8 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.common.Errors;
+import io.moldau.wire.message.SaslAuthenticateResponseData;
 import io.moldau.wire.netty.ByteBufRecords;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
@@ -14,9 +16,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.util.ReferenceCountUtil;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -53,6 +54,9 @@ final class ResponseEncoder implements Writable {
 
     private long unflushed;
 
+    /// Whether `parts` has regions of files, which the kernel sends apart from what is in memory.
+    private boolean hasRegions;
+
     /// Bytes of the response being encoded that were read from files.
     private int loaded;
 
@@ -78,6 +82,20 @@ final class ResponseEncoder implements Writable {
     /// @return its size
     int encode(int correlationId, Message answer) throws IOException {
         return encode(1, (short) 0, correlationId, answer);
+    }
+
+    /// Adds what a SASL mechanism says, without a response around it. A refusal has no form there: the connection
+    /// closes.
+    ///
+    /// @return its size
+    int encodeBare(SaslAuthenticateResponseData answer) {
+        if (answer.errorCode() != Errors.NONE.code()) {
+            return 0;
+        }
+        byte[] message = answer.authBytes();
+        buffer().writeInt(message.length).writeBytes(message);
+        unflushed += Integer.BYTES + message.length;
+        return Integer.BYTES + message.length;
     }
 
     private int encode(int headerVersion, short version, int correlationId, Message response) throws IOException {
@@ -124,8 +142,23 @@ final class ResponseEncoder implements Writable {
             context.write(part, context.voidPromise());
         }
         parts.clear();
-        context.flush();
+        if (hasRegions && context.channel().config() instanceof EpollSocketChannelConfig socket) {
+            hasRegions = false;
+            flushCorked(context, socket);
+        } else {
+            context.flush();
+        }
         return true;
+    }
+
+    /// What is in memory and what the kernel takes from files are several calls, and without this the few bytes before
+    /// the records would travel, and wake the client, alone.
+    private static void flushCorked(ChannelHandlerContext context, EpollSocketChannelConfig socket) {
+        socket.setTcpCork(true);
+        context.flush();
+        if (context.channel().isOpen()) {
+            socket.setTcpCork(false);
+        }
     }
 
     /// Gives up what was not sent.
@@ -187,38 +220,25 @@ final class ResponseEncoder implements Writable {
         if (size > SENDFILE_BYTES || (size > COPY_BYTES && loaded + size > LOADED_BYTES)) {
             cut();
             parts.add(new RecordsRegion(records));
+            hasRegions = true;
             outside += size;
             return;
         }
         try {
             if (size <= COPY_BYTES) {
-                read(records, buffer());
+                RecordsRegion.read(records, 0, buffer(), size);
             } else if (size > 0) {
                 loaded += size;
                 ByteBuf buffer = allocator.directBuffer(size, size);
                 cut();
                 parts.add(buffer);
                 outside += size;
-                read(records, buffer);
+                RecordsRegion.read(records, 0, buffer, size);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
             records.release();
-        }
-    }
-
-    private static void read(FileRecords records, ByteBuf into) throws IOException {
-        int left = records.sizeInBytes();
-        long position = records.position();
-        into.ensureWritable(left);
-        while (left > 0) {
-            int read = into.writeBytes(records.channel(), position, left);
-            if (read <= 0) {
-                throw new EOFException("the segment ends " + left + " bytes before the records do");
-            }
-            left -= read;
-            position += read;
         }
     }
 
@@ -271,21 +291,6 @@ final class ResponseEncoder implements Writable {
     @Override
     public void writeUtf8(String value, int utf8Length) {
         ByteBufUtil.reserveAndWriteUtf8(buffer(), value, utf8Length);
-    }
-
-    /// A file region that gives the records back instead of closing the segment's file.
-    private static final class RecordsRegion extends DefaultFileRegion {
-        private final FileRecords records;
-
-        RecordsRegion(FileRecords records) {
-            super(records.channel(), records.position(), records.sizeInBytes());
-            this.records = records;
-        }
-
-        @Override
-        protected void deallocate() {
-            records.release();
-        }
     }
 
     /// Walks a message for the sake of its records only.

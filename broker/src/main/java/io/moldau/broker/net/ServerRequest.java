@@ -1,7 +1,14 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.quota.ClientAllowances;
+import io.moldau.broker.request.ClientSoftware;
+import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.RequestContext;
+import io.moldau.broker.request.Rights;
+import io.moldau.broker.sasl.LoginState;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.lang.invoke.MethodHandles;
@@ -11,10 +18,11 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// One request of a connection: the handlers' context and the place its answer waits in. One of the nodes' own requests
-/// has no handler that sees it; it is only the place.
+/// has no handler that sees it; it is only the place. It is also what handlers ask for the sender's rights, so that a
+/// refusal can be told with the API it was in.
 ///
 /// Whoever answers first takes the state from OPEN; everything after that happens on the event loop.
-final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implements RequestContext, Runnable {
+final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implements RequestContext, Rights, Runnable {
 
     private static final int OPEN = 0;
     private static final int ANSWERED = 1;
@@ -35,6 +43,7 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     private final @Nullable String clientId;
     private final long receivedNanos;
     private final int bytes;
+    private boolean bare;
 
     @SuppressWarnings("unused") // through STATE
     private volatile int state = OPEN;
@@ -43,6 +52,11 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     private long handledNanos;
 
     private long answeredNanos;
+
+    /// When the handler began, on the event loop; only of a request whose time is counted.
+    private long startedNanos;
+
+    private ClientAllowances allowances = ClientAllowances.NONE;
 
     private @Nullable Message response;
     private @Nullable String disconnectReason;
@@ -74,6 +88,15 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         return api;
     }
 
+    /// It is a message of a SASL mechanism alone, and its answer will be one.
+    void comesBare() {
+        bare = true;
+    }
+
+    boolean isBare() {
+        return bare;
+    }
+
     /// Null for one of the nodes' own requests.
     @Nullable
     ApiKey api() {
@@ -97,17 +120,83 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
 
     @Override
     public String listenerName() {
-        return connection.listenerName();
+        return connection.client().listenerName();
     }
 
     @Override
     public String principal() {
-        return connection.principal();
+        return connection.client().principal();
+    }
+
+    @Override
+    public LoginState login() {
+        return connection.client().login();
+    }
+
+    @Override
+    public ColdReadCredit coldReads() {
+        return connection.client().coldReads();
+    }
+
+    @Override
+    public Rights rights() {
+        return this;
+    }
+
+    @Override
+    public boolean allow(AclOperation operation, ResourceType type, String name) {
+        return connection.client().allow(apiKey().name(), operation, type, name);
+    }
+
+    @Override
+    public boolean may(AclOperation operation, ResourceType type, String name) {
+        return connection.client().rights().may(operation, type, name);
+    }
+
+    @Override
+    public boolean maySomewhere(AclOperation operation, ResourceType type) {
+        return connection.client().rights().maySomewhere(operation, type);
     }
 
     @Override
     public String clientAddress() {
-        return connection.clientAddress();
+        return connection.client().address();
+    }
+
+    @Override
+    public int clientPort() {
+        return connection.client().port();
+    }
+
+    @Override
+    public ClientSoftware software() {
+        return connection.client().software();
+    }
+
+    @Override
+    public void introduce(ClientSoftware software) {
+        connection.client().introduce(software);
+    }
+
+    /// Before the request is handled: what it draws from.
+    void draw(ClientAllowances from, long nowNanos) {
+        allowances = from;
+        startedNanos = nowNanos;
+    }
+
+    @Override
+    public ClientAllowances allowances() {
+        return allowances;
+    }
+
+    @Override
+    public void exemptFromQuotas() {
+        allowances = ClientAllowances.NONE;
+    }
+
+    /// Time the handler took on the event loop.
+    long handlerNanos() {
+        return handledNanos() - startedNanos;
     }
 
     @Override

@@ -30,14 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends the leaders' proposals of another ISR to the controller (KIP-497, KIP-903): those of all partitions
-/// together,
-/// one request at a time, again and again until each has an answer.
+/// together, one request at a time, again and again until each has an answer.
 ///
-/// An answer that leaves open whether the controller took the proposal (it may have, on an earlier attempt
-/// whose answer
-/// was lost) changes nothing: the proposed members go on counting until metadata with a later partition epoch comes.
-/// After INELIGIBLE_REPLICA the partition withdraws its proposal, since an attempt that was given up may still arrive.
-/// Has no thread; works in a mailbox. Thread-safe.
+/// An answer that leaves open whether the controller took the proposal (it may have, on an earlier attempt whose
+/// answer was lost) changes nothing: the proposed members go on counting until metadata with a later partition
+/// epoch comes. After INELIGIBLE_REPLICA the partition withdraws its proposal, since an attempt that was given up
+/// may still arrive. Has no thread; works in a mailbox. Thread-safe.
 public final class AlterPartitionSender implements IsrProposals {
 
     private static final Logger LOG = LoggerFactory.getLogger(AlterPartitionSender.class);

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,9 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
 
     /// Directories that failed with replicas whose arrival elsewhere had been announced.
     private final Map<TopicPartition, Path> lost = new ConcurrentHashMap<>();
+
+    /// Replicas whose log cannot be used, or has not been copied again yet.
+    private final Set<TopicPartition> withoutLog = ConcurrentHashMap.newKeySet();
 
     // Owned by the mailbox.
     private final Map<Key, Uuid> wanted = new LinkedHashMap<>();
@@ -123,15 +127,34 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
 
     /// Notes the directory of a replica, or null if the metadata knows it or there is none.
     private void look(TopicIdPartition id, PartitionRegistration registration, Map<Key, @Nullable Uuid> found) {
-        Uuid directory = switch (partitions.get(id.topicPartition())) {
+        Uuid directory =
+                withoutLog.contains(id.topicPartition()) ? PartitionRegistration.LOST : whereItIs(id, registration);
+        boolean known = directory == null || directory.equals(registration.directory(partitions.localId()));
+        found.put(new Key(id.topicId(), id.partition()), known ? null : directory);
+    }
+
+    private @Nullable Uuid whereItIs(TopicIdPartition id, PartitionRegistration registration) {
+        return switch (partitions.get(id.topicPartition())) {
             case HostedPartition.Online(Partition it) ->
                 directoryIds.get(
                         arriving.getOrDefault(id.topicPartition(), it.log().logDir()));
             case HostedPartition.Offline ignored -> ofOffline(id.topicPartition(), registration);
             case HostedPartition.None ignored -> null;
         };
-        boolean known = directory == null || directory.equals(registration.directory(partitions.localId()));
-        found.put(new Key(id.topicId(), id.partition()), known ? null : directory);
+    }
+
+    /// The replica has lost its log: the controller must not count on it.
+    void lostLog(TopicPartition partition) {
+        if (withoutLog.add(partition)) {
+            lookAgain(partition);
+        }
+    }
+
+    /// The replica has all records again.
+    void found(TopicPartition partition) {
+        if (withoutLog.remove(partition)) {
+            lookAgain(partition);
+        }
     }
 
     /// A replica that the metadata has in a directory that works, while it is in one that failed:

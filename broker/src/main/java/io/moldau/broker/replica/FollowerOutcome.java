@@ -13,6 +13,9 @@ public sealed interface FollowerOutcome {
     /// The partition does not follow that leader in that leader epoch any more; nothing was done.
     record Superseded() implements FollowerOutcome {}
 
+    /// There is no room for it on the disk, which may change.
+    record DiskFull() implements FollowerOutcome {}
+
     /// The log refused, or its disk failed.
     record Failed(Errors error, String message) implements FollowerOutcome {}
 }

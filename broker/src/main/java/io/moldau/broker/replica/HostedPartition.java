@@ -6,12 +6,13 @@ public sealed interface HostedPartition {
     /// A replica in working order.
     record Online(Partition partition) implements HostedPartition {}
 
-    /// A replica whose log directory failed.
-    record Offline() implements HostedPartition {}
+    /// A replica whose log cannot be used.
+    ///
+    /// @param reason for people: the log directory that failed, or what is wrong with the log alone
+    record Offline(String reason) implements HostedPartition {}
 
     /// No replica.
     record None() implements HostedPartition {}
 
-    Offline OFFLINE = new Offline();
     None NONE = new None();
 }

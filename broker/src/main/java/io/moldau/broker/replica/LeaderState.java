@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,18 @@ public final class LeaderState {
             return false;
         }
 
+        /// How long the broker may lag before it leaves the ISR, or is no longer waited for.
+        ///
+        /// @param maxLagNanos for one that has room
+        default long lagLimitNanos(int brokerId, long maxLagNanos) {
+            return maxLagNanos;
+        }
+
+        /// The same of those who follow this partition.
+        default Eligibility of(TopicPartition partition) {
+            return this;
+        }
+
         /// Whether the broker is up, as far as is known: registered and not fenced.
         default boolean isUp(int brokerId) {
             return true;
@@ -60,7 +73,7 @@ public final class LeaderState {
     /// Read without the mailbox, by who looks for the replica nearest to a consumer.
     private final Map<Integer, FollowerPosition> followers = new ConcurrentHashMap<>();
     /// The same, to go through with every append.
-    private FollowerPosition[] positions = {};
+    private volatile FollowerPosition[] positions = {};
     /// Followers outside the ISR that have caught up.
     private final TreeSet<Integer> joining = new TreeSet<>();
     /// Never changed, only replaced; read without the mailbox.
@@ -149,7 +162,7 @@ public final class LeaderState {
     }
 
     public boolean hasFollowers() {
-        return !followers.isEmpty();
+        return positions.length > 0;
     }
 
     /// Whether the replica is in the committed ISR. Any thread.
@@ -223,7 +236,7 @@ public final class LeaderState {
         }
         position.fetched(offset, startOffset, brokerEpoch, logEndOffset, nowNanos);
         if (!isr.contains(brokerId)
-                && position.isCaughtUp(logEndOffset, nowNanos, maxLagNanos)
+                && position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(brokerId, maxLagNanos))
                 && eligibility.isEligible(brokerId, brokerEpoch)) {
             joining.add(brokerId);
         } else {
@@ -239,7 +252,7 @@ public final class LeaderState {
         joining.removeIf(broker -> {
             FollowerPosition position = followers.get(broker);
             return position == null
-                    || !position.isCaughtUp(logEndOffset, nowNanos, maxLagNanos)
+                    || !position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(broker, maxLagNanos))
                     || !eligibility.isEligible(broker, position.brokerEpoch());
         });
         count();
@@ -279,14 +292,15 @@ public final class LeaderState {
     }
 
     /// Members that have lagged for too long should leave; null if there are none or a proposal is open.
-    public @Nullable IsrProposal proposeShrink(long nowNanos, long maxLagNanos) {
+    public @Nullable IsrProposal proposeShrink(long nowNanos, long maxLagNanos, Eligibility eligibility) {
         if (proposed != null) {
             return null;
         }
         var wanted = new TreeSet<>(isr);
         wanted.removeIf(member -> {
             FollowerPosition position = followers.get(member);
-            return position != null && !position.isCaughtUp(logEndOffset, nowNanos, maxLagNanos);
+            return position != null
+                    && !position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(member, maxLagNanos));
         });
         return wanted.size() == isr.size() ? null : propose(wanted);
     }

@@ -16,6 +16,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
@@ -77,6 +78,7 @@ public final class Partition {
     private final TopicIdPartition id;
     private final PartitionLog log;
     private final Services services;
+    private final LeaderState.Eligibility eligibility;
     private final TopicTraffic traffic;
     private final Mailbox mailbox;
     private final PartitionTail tail;
@@ -109,6 +111,9 @@ public final class Partition {
 
     private record UnforcedStep(FollowerTerm term, FollowerOutcome.Position position, FollowerCallback callback) {}
 
+    /// The leader's high watermark as a follower heard it last, -1 if it has not.
+    private volatile long leaderHighWatermark = -1L;
+
     private volatile boolean retired;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
@@ -116,6 +121,7 @@ public final class Partition {
         this.log = log;
         this.settings = settings;
         this.services = services;
+        this.eligibility = services.replication().eligibility().of(id.topicPartition());
         this.traffic = services.metrics().topic(id.topic());
         this.mailbox = new Mailbox(services.faults());
         this.tail = services.tails().newTail();
@@ -614,7 +620,7 @@ public final class Partition {
         // KIP-903: a process that has been replaced must not speak for the one that came after it.
         if (fetch.brokerEpoch() >= 0
                 && (fetch.brokerEpoch() < known.brokerEpoch()
-                        || services.replication().eligibility().isStale(fetch.brokerId(), fetch.brokerEpoch()))) {
+                        || eligibility.isStale(fetch.brokerId(), fetch.brokerEpoch()))) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
         return Errors.NONE;
@@ -636,18 +642,17 @@ public final class Partition {
                             fetch.brokerEpoch(),
                             services.time().nanoseconds(),
                             replication.maxLagNanos(),
-                            replication.eligibility()),
+                            eligibility),
                     true);
             completeLowWaits();
-            propose(now.proposeExpansion(fetch.brokerId(), replication.eligibility()));
+            propose(now.proposeExpansion(fetch.brokerId(), eligibility));
         });
     }
 
     /// Inside the mailbox.
     private void proposeExpansion(LeaderState state) {
         Replication replication = services.replication();
-        propose(state.proposeAnyExpansion(
-                services.time().nanoseconds(), replication.maxLagNanos(), replication.eligibility()));
+        propose(state.proposeAnyExpansion(services.time().nanoseconds(), replication.maxLagNanos(), eligibility));
     }
 
     /// Inside the mailbox.
@@ -667,9 +672,9 @@ public final class Partition {
             if (role instanceof Role.Leader(LeaderState state, int now, int self)) {
                 Replication replication = services.replication();
                 long nanos = services.time().nanoseconds();
-                raise(state.onTick(nanos, replication.maxLagNanos(), replication.eligibility()), true);
+                raise(state.onTick(nanos, replication.maxLagNanos(), eligibility), true);
                 completeLowWaits();
-                propose(state.proposeShrink(nanos, replication.maxLagNanos()));
+                propose(state.proposeShrink(nanos, replication.maxLagNanos(), eligibility));
                 proposeExpansion(state);
             }
         });
@@ -750,6 +755,7 @@ public final class Partition {
             int size = records.sizeInBytes();
             try {
                 outcome = carryOut(term, () -> {
+                    this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
                         appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
                     }
@@ -760,6 +766,12 @@ public final class Partition {
             }
             tell(term, outcome, callback);
         });
+    }
+
+    /// Whether this replica has had every record that was committed when it last heard from its leader.
+    boolean hasCaughtUp() {
+        long committed = leaderHighWatermark;
+        return committed >= 0 && log.view().logEndOffset() >= committed;
     }
 
     /// Whether this replica, which is behind, must not fetch now (KIP-73).
@@ -815,7 +827,8 @@ public final class Partition {
         stepThatWaits(term, callback, () -> {
             if (offset < highWatermark) {
                 LOG.warn(
-                        "Cutting below the high watermark partition={} offset={} highWatermark={} leader={} leaderEpoch={}",
+                        "Cutting below the high watermark partition={} offset={} highWatermark={} leader={}"
+                                + " leaderEpoch={}",
                         topicPartition(),
                         offset,
                         highWatermark,
@@ -827,9 +840,8 @@ public final class Partition {
         });
     }
 
-    /// Throws everything away and begins at `offset`, because the leader of that term has nothing that this
-    /// log could
-    /// be continued with. Waits for the disk.
+    /// Throws everything away and begins at `offset`, because the leader of that term has nothing that this log
+    /// could be continued with. Waits for the disk.
     public void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
             LOG.info(
@@ -874,7 +886,9 @@ public final class Partition {
             services.onStorageFailure().accept(e);
             return storageFailed();
         } catch (ApiException e) {
-            return new FollowerOutcome.Failed(e.error(), String.valueOf(e.getMessage()));
+            return log.space().level() == SpaceLevel.FULL
+                    ? new FollowerOutcome.DiskFull()
+                    : new FollowerOutcome.Failed(e.error(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -1032,8 +1046,7 @@ public final class Partition {
     /// knows; -1 if it does not lead, or one of them has not fetched from it yet (KIP-107).
     public long lowWatermark() {
         return role instanceof Role.Leader(LeaderState state, int epoch, int leader)
-                ? state.lowWatermark(
-                        log.view().logStartOffset(), services.replication().eligibility())
+                ? state.lowWatermark(log.view().logStartOffset(), eligibility)
                 : -1L;
     }
 

@@ -32,6 +32,9 @@ public final class PartitionRegistry implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
 
+    /// Of partitions that go offline together, so many are named in the log.
+    private static final int MOST_NAMED = 20;
+
     private final int localId;
     private final LogDirs logs;
     private final Map<Path, Uuid> directoryIds;
@@ -116,7 +119,7 @@ public final class PartitionRegistry implements AutoCloseable {
         return online;
     }
 
-    /// How many replicas cannot be used because their disk failed.
+    /// How many replicas cannot be used because their disk failed, or their log is damaged.
     public int offlineCount() {
         return (int) hosted.values().stream()
                 .filter(HostedPartition.Offline.class::isInstance)
@@ -130,9 +133,10 @@ public final class PartitionRegistry implements AutoCloseable {
     public Partition online(TopicPartition partition) {
         return switch (get(partition)) {
             case HostedPartition.Online(Partition it) -> it;
-            case HostedPartition.Offline ignored ->
+            case HostedPartition.Offline(String reason) ->
                 throw new ApiException(
-                        Errors.KAFKA_STORAGE_ERROR, "the log directory of " + partition + " on this broker failed");
+                        Errors.KAFKA_STORAGE_ERROR,
+                        "the log of " + partition + " on this broker cannot be used: " + reason);
             case HostedPartition.None ignored -> {
                 if (image.get().topics().partition(partition) != null) {
                     throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, "this broker has no replica of " + partition);
@@ -200,7 +204,9 @@ public final class PartitionRegistry implements AutoCloseable {
         }
         if (isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
-            hosted.put(id.topicPartition(), HostedPartition.OFFLINE);
+            hosted.put(
+                    id.topicPartition(),
+                    new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
             return null;
         }
         try {
@@ -209,14 +215,14 @@ public final class PartitionRegistry implements AutoCloseable {
             hosted.put(id.topicPartition(), new HostedPartition.Online(partition));
             return partition;
         } catch (StorageException e) {
-            LOG.error("No log for topic={} partition={}", id.topic(), id.partition(), e);
-            hosted.put(id.topicPartition(), HostedPartition.OFFLINE);
+            LOG.error("No log for topic={} partition={} cause={}", id.topic(), id.partition(), e.getMessage());
+            hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
         } catch (ApiException e) {
             // The others have nothing to do with it.
             LOG.error(
                     "A log cannot be used topic={} partition={} reason={}", id.topic(), id.partition(), e.getMessage());
-            hosted.put(id.topicPartition(), HostedPartition.OFFLINE);
+            hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
         }
     }
@@ -228,8 +234,13 @@ public final class PartitionRegistry implements AutoCloseable {
             return false;
         }
         Uuid directory = registration.directory(localId);
+        boolean isElsewhere = directory.equals(Uuid.ZERO)
+                || directory.equals(PartitionRegistration.LOST)
+                || directoryIds.containsValue(directory);
         for (LogDirState state : logs.directories()) {
-            if (state instanceof LogDirState.Offline && directory.equals(directoryIds.get(state.path()))) {
+            Uuid there = directoryIds.get(state.path());
+            // Of one that could not even be read the id is not known: it may be this.
+            if (state instanceof LogDirState.Offline && (there == null ? !isElsewhere : directory.equals(there))) {
                 return true;
             }
         }
@@ -263,8 +274,18 @@ public final class PartitionRegistry implements AutoCloseable {
                 logs.delete(partition);
             } catch (StorageException e) {
                 LOG.error(
-                        "Cannot delete the log of topic={} partition={}", partition.topic(), partition.partition(), e);
+                        "Cannot delete the log of topic={} partition={} cause={}",
+                        partition.topic(),
+                        partition.partition(),
+                        e.getMessage());
             }
+        }
+    }
+
+    /// The replica's log was taken away. It gets another one when metadata speaks of it as new.
+    void forget(TopicPartition partition) {
+        if (hosted.remove(partition) instanceof HostedPartition.Online(Partition it)) {
+            it.retire(Errors.KAFKA_STORAGE_ERROR);
         }
     }
 
@@ -297,19 +318,24 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     private void takeOffline(Path directory) {
+        var gone = new ArrayList<TopicPartition>();
         for (Partition partition : onlinePartitions()) {
             if (partition.log().logDir().equals(directory)
                     && hosted.replace(
                             partition.topicPartition(),
                             new HostedPartition.Online(partition),
-                            HostedPartition.OFFLINE)) {
-                LOG.error(
-                        "Partition offline topic={} partition={} directory={}",
-                        partition.topicPartition().topic(),
-                        partition.topicPartition().partition(),
-                        directory);
+                            new HostedPartition.Offline("log directory '" + directory + "' failed"))) {
+                gone.add(partition.topicPartition());
                 partition.retire(Errors.KAFKA_STORAGE_ERROR);
             }
+        }
+        if (!gone.isEmpty()) {
+            LOG.error(
+                    "Partitions are offline with their log directory directory={} count={} partitions={}{}",
+                    directory,
+                    gone.size(),
+                    gone.subList(0, Math.min(gone.size(), MOST_NAMED)),
+                    gone.size() > MOST_NAMED ? "..." : "");
         }
     }
 }

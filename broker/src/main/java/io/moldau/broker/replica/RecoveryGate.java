@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a node serve what is sound while it still checks the logs that a crash left in doubt.
@@ -54,6 +55,25 @@ public final class RecoveryGate implements MetadataPublisher {
             forward(delta, newImage, manifest);
         } else {
             show(before, newImage, manifest);
+        }
+    }
+
+    /// Has those behind hear of a partition as if it were new.
+    ///
+    /// @param first done before, on the metadata loader's thread; nothing happens if it returns false
+    void again(TopicPartition partition, BooleanSupplier first) {
+        try {
+            loader.execute(() -> {
+                if (first.getAsBoolean()) {
+                    var known = shown == null ? latest : shown;
+                    var without = known.withoutPartitions(Set.of(partition));
+                    var manifest = new LoaderManifest.Snapshot(latest.provenance(), 0L);
+                    forward(MetadataDelta.between(without, known), latest, manifest);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The node stops; the next start comes here again.
+            return;
         }
     }
 

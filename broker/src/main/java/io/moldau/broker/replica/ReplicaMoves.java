@@ -93,6 +93,30 @@ public final class ReplicaMoves {
         return failed.sum();
     }
 
+    /// What a move waits for.
+    public enum Waits {
+        /// It copies.
+        NOTHING,
+        /// `replica.alter.log.dirs.io.max.bytes.per.second`, which all moves share.
+        THROTTLE,
+        /// The controller, which has to know of it before the copy takes the log's place.
+        CONTROLLER
+    }
+
+    public Waits waitsFor(FutureLog copy) {
+        if (throttle.bytesPerSecond() > throttle.limit()) {
+            return Waits.THROTTLE;
+        }
+        return copy.offsetLag() == 0 && !isAnnounced(copy.log().topicPartition(), copy.logDir())
+                ? Waits.CONTROLLER
+                : Waits.NOTHING;
+    }
+
+    /// How much all moves may copy, in bytes per second; [ReplicationThrottle#UNLIMITED] if that is not limited.
+    public long limit() {
+        return throttle.limit();
+    }
+
     // ---- begin
 
     /// Has the replica moved to a log directory; with the one it is in, a move elsewhere is given
@@ -118,8 +142,8 @@ public final class ReplicaMoves {
         }
         switch (partitions.get(partition)) {
             case HostedPartition.Online(Partition it) -> move(it.log(), target);
-            case HostedPartition.Offline ignored ->
-                throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "Partition " + partition + " is offline");
+            case HostedPartition.Offline(String reason) ->
+                throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "Partition " + partition + " is offline: " + reason);
             case HostedPartition.None ignored -> {
                 logs.prefer(partition, target);
                 throw new ApiException(

@@ -1,6 +1,8 @@
 package io.moldau.broker.request;
 
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.quota.ClientAllowances;
+import io.moldau.broker.sasl.LoginState;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.Executor;
@@ -26,8 +28,41 @@ public interface RequestContext {
     /// Kafka's form: `User:alice`, or `User:ANONYMOUS` where nobody logged in.
     String principal();
 
+    /// Where the connection stands between stranger and session; open from the start where nobody has to log in. To be
+    /// used on [#executor] only.
+    default LoginState login() {
+        return LoginState.of(false);
+    }
+
+    /// What the sender may do.
+    Rights rights();
+
+    /// What the sender's quotas leave it; handlers ask only where they decide how much to answer.
+    default ClientAllowances allowances() {
+        return ClientAllowances.NONE;
+    }
+
+    /// The sender is another broker: no quota counts this request.
+    default void exemptFromQuotas() {}
+
+    /// How fast the connection's reads of old records were lately.
+    ColdReadCredit coldReads();
+
     /// The peer's address as text, without port.
     String clientAddress();
+
+    /// The peer's port; 0 where there is no network.
+    default int clientPort() {
+        return 0;
+    }
+
+    /// What the peer's library called itself. To be used on [#executor] only.
+    default ClientSoftware software() {
+        return ClientSoftware.UNKNOWN;
+    }
+
+    /// The peer's library says what it is; later requests of the connection know it. To be used on [#executor] only.
+    default void introduce(ClientSoftware software) {}
 
     /// When the last byte of the request had arrived, on the node's monotonic clock.
     long receivedNanos();

@@ -1,6 +1,8 @@
 package io.moldau.broker.request;
 
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.protocol.ApiKey;
 
 /// Events of connections and requests, for whoever counts them. Called on event loops: implementations must be
@@ -14,10 +16,18 @@ public interface RequestMetrics {
     enum Closed {
         TOO_MANY_CONNECTIONS,
         TOO_MANY_CONNECTIONS_PER_IP,
+        CONNECTION_RATE,
         IDLE,
         STALLED,
         BAD_FRAME,
         BAD_REQUEST,
+        TLS,
+        /// Something else came while a login was due.
+        NOT_LOGGED_IN,
+        LOGIN_TIMEOUT,
+        LOGIN_FAILED,
+        /// It expired and the client did not log in again, or its credentials were taken away.
+        SESSION_ENDED,
         HANDLER,
         ERROR,
         SHUTDOWN
@@ -47,7 +57,14 @@ public interface RequestMetrics {
     /// A handler failed, with the error the client was told.
     default void requestFailed(ApiKey api, short version, Errors error) {}
 
-    /// Reading from a connection stopped: too many open requests, too much unsent, or no request memory left.
+    /// A sender asked for what it may not do.
+    default void accessDenied(AclOperation operation, ResourceType type) {}
+
+    /// So many events are missing in the audit trail, which could not keep up.
+    default void auditLost(int events) {}
+
+    /// Reading from a connection stopped: too many open requests, too much unsent, no request memory left, or a quota
+    /// that is used up.
     default void readingPaused(String listener) {}
 
     /// And goes on.

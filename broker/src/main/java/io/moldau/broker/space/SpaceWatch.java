@@ -6,6 +6,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.MarkSettings;
 import io.moldau.log.space.SpaceLevel;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Looks ten times a second how much room there is where logs and metadata are, and which topics have more than
@@ -27,21 +29,27 @@ public final class SpaceWatch implements AutoCloseable {
     private final List<DirectorySpace> spaces;
     private final Supplier<Collection<PartitionLog>> logs;
     private final Supplier<MarkSettings> settings;
+    private final Consumer<Set<Path>> full;
+    private final FullDirectories fullDirectories = new FullDirectories();
+    private Set<Path> toldFull = Set.of();
     private final Time time;
     private final FaultHandler faults;
     private final ScheduledExecutorService thread;
 
     /// @param spaces of every directory the node writes to
     /// @param logs all logs in them
+    /// @param full hears which of the directories the controller is to take for full, whenever that changes
     public SpaceWatch(
             List<DirectorySpace> spaces,
             Supplier<Collection<PartitionLog>> logs,
             Supplier<MarkSettings> settings,
+            Consumer<Set<Path>> full,
             Time time,
             FaultHandler faults) {
         this.spaces = List.copyOf(spaces);
         this.logs = logs;
         this.settings = settings;
+        this.full = full;
         this.time = time;
         this.faults = faults;
         this.thread = Executors.newSingleThreadScheduledExecutor(
@@ -67,8 +75,16 @@ public final class SpaceWatch implements AutoCloseable {
         MarkSettings now = settings.get();
         long nowMs = time.milliseconds();
         boolean anyShort = false;
+        Map<Path, SpaceLevel> levels = new HashMap<>();
         for (DirectorySpace space : spaces) {
-            anyShort |= space.look(now, nowMs).level() != SpaceLevel.AMPLE;
+            SpaceLevel level = space.look(now, nowMs).level();
+            anyShort |= level != SpaceLevel.AMPLE;
+            levels.put(space.path(), level);
+        }
+        Set<Path> nowFull = fullDirectories.look(levels, nowMs);
+        if (!nowFull.equals(toldFull)) {
+            toldFull = nowFull;
+            full.accept(nowFull);
         }
         if (anyShort) {
             Set<String> over = overBudget(logs.get());

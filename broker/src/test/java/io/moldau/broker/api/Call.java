@@ -3,8 +3,10 @@ package io.moldau.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
@@ -20,11 +22,18 @@ public final class Call implements RequestContext {
 
     private final ApiKey api;
     private final short version;
+    private Rights rights = Rights.ALL;
     private @Nullable Message response;
 
     public Call(ApiKey api, int version) {
         this.api = api;
         this.version = (short) version;
+    }
+
+    /// By somebody who may do this and nothing else.
+    public Call by(Rights senders) {
+        rights = senders;
+        return this;
     }
 
     /// Calls the handler, which must answer at once.
@@ -81,6 +90,16 @@ public final class Call implements RequestContext {
     @Override
     public String principal() {
         return "User:ANONYMOUS";
+    }
+
+    @Override
+    public ColdReadCredit coldReads() {
+        return new ColdReadCredit();
+    }
+
+    @Override
+    public Rights rights() {
+        return rights;
     }
 
     @Override

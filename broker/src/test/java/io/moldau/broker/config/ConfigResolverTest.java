@@ -83,7 +83,7 @@ class ConfigResolverTest {
     @Test
     void describingABrokerNamesEveryKeyButTheHiddenOnes() {
         var described = resolver(Map.of("num.partitions", "4")).describeBroker(ConfigurationsImage.EMPTY);
-        assertThat(described).hasSize(350 + MoldauKeys.ALL.size());
+        assertThat(described).hasSize(350 + MoldauKeys.ALL.size() + AuthorizerKeys.ALL.size());
         var partitions = find(described, "num.partitions");
         assertThat(partitions.value()).isEqualTo("4");
         assertThat(partitions.readOnly()).isTrue();
@@ -126,11 +126,14 @@ class ConfigResolverTest {
 
     @Test
     void secretsAreNotShown() {
-        var configs = image(Map.of(ConfigResource.broker(1), Map.of("ssl.keystore.password", "geheim")));
-        var described = find(resolver(Map.of()).describeBroker(configs), "ssl.keystore.password");
+        String name = "listener.name.plaintext.ssl.keystore.password";
+        var configs = image(Map.of(ConfigResource.broker(1), Map.of(name, "geheim")));
+        var described = find(resolver(Map.of(name, "geheimer")).describeBroker(configs), name);
         assertThat(described.value()).isNull();
         assertThat(described.synonyms())
-                .containsExactly(new Synonym("ssl.keystore.password", null, ConfigSource.DYNAMIC_BROKER_CONFIG));
+                .containsExactly(
+                        new Synonym(name, null, ConfigSource.DYNAMIC_BROKER_CONFIG),
+                        new Synonym(name, null, ConfigSource.STATIC_BROKER_CONFIG));
     }
 
     @Test

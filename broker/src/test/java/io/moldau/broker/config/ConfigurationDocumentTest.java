@@ -48,6 +48,12 @@ class ConfigurationDocumentTest {
 
                 - Without any setting a node is broker and controller, `node.id` 1, and listens on loopback only
                   (`localhost:9092`). There is no format step: the first start writes the node's identity.
+                - A listener that other machines reach, and that asks for neither a login (SASL) nor a certificate
+                  (`ssl.client.auth=required`), stops the start unless `moldau.allow.anonymous.listeners` names it. A
+                  `server.properties` that Kafka ships takes the line
+                  `moldau.allow.anonymous.listeners=PLAINTEXT,CONTROLLER`. Kafka opens such listeners without a word.
+                - A controller with an authorizer needs `super.users`, or `allow.everyone.if.no.acl.found` where it is alone:
+                  nobody could make the first ACL. Kafka starts without.
                 - A node that is controller and broker, and is given `listeners` without a controller listener, adds one
                   on a free port of loopback, as long as neither `controller.quorum.voters` nor
                   `controller.listener.names` is set.
@@ -64,6 +70,8 @@ class ConfigurationDocumentTest {
                 - A node does not start while one of its `log.dirs` cannot be used. Kafka starts with the others. Once a
                   node runs, a directory that fails goes alone, and the last one ends the node, as in Kafka.
                 - Unknown keys are refused, in the file and for a running broker. Kafka ignores them.
+                - Expressions in `match` of a client metrics subscription are those of RE2: without look-around and
+                  back-references, since clients choose the names they are matched against.
                 - Changes of a running broker's settings: what the last column calls read-only needs a restart, also where
                   Kafka would not need one.
 

@@ -51,8 +51,13 @@ class KnownConfigValidatorTest {
         assertRefused(
                 one, "log.dirs", "/x", Errors.INVALID_REQUEST, "Cannot update these configs dynamically: [log.dirs]");
         assertRefused(all, "log.retention.ms", "x", Errors.INVALID_REQUEST, "Not a number");
-        assertRefused(all, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "Name one broker");
-        assertRefused(one, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "TLS is not built yet");
+        String keys = "listener.name.ssl.ssl.keystore.location";
+        assertFine(one, keys, "/x");
+        assertRefused(all, keys, "/x", Errors.INVALID_REQUEST, "Name one broker");
+        assertRefused(one, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "using the listener prefix");
+        assertRefused(one, "listener.name.ssl.ssl.client.auth", "x", Errors.INVALID_REQUEST, "one of required");
+        assertRefused(one, "listener.name.ssl.log.dirs", "/x", Errors.INVALID_REQUEST, "TLS and SASL only");
+        assertRefused(one, "listener.name.ssl.ssl.allow.dn.changes", "true", Errors.INVALID_REQUEST, "dynamically");
         assertRefused(all, "log.retention.hour", "1", Errors.INVALID_CONFIG, "log.retention.hours");
     }
 

@@ -49,8 +49,9 @@ class NodeConfigTest {
     }
 
     @Test
-    void theServerPropertiesThatKafkaShipsWork() {
+    void theServerPropertiesThatKafkaShipsWorkWithOneLineMore() {
         NodeConfig config = config(
+                "moldau.allow.anonymous.listeners", "PLAINTEXT,CONTROLLER",
                 "process.roles", "broker,controller",
                 "node.id", "1",
                 "controller.quorum.bootstrap.servers", "localhost:9093",
@@ -80,9 +81,7 @@ class NodeConfigTest {
                 .containsExactly(
                         new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", 9092),
                         new Endpoint("CONTROLLER", "PLAINTEXT", "localhost", 9093));
-        assertThat(config.withoutEffect())
-                .containsKey("share.coordinator.state.topic.min.isr")
-                .doesNotContainKeys("num.io.threads", "transaction.state.log.min.isr");
+        assertThat(config.withoutEffect()).isEmpty();
     }
 
     @Test
@@ -101,22 +100,16 @@ class NodeConfigTest {
 
     @Test
     void whatIsNotBuiltIsRefusedWithTheReason() {
-        assertRefused("TLS is not built yet", "ssl.keystore.location", "/keys.jks");
-        assertRefused("Authentication (SASL) is not built yet", "sasl.enabled.mechanisms", "PLAIN");
         assertRefused(
-                "Authorization is not built yet",
+                "Known without loading is org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "authorizer.class.name",
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        assertRefused("are not built yet", "listener.name.plaintext.ssl.client.auth", "required");
-        assertRefused(
-                "Listener PLAINTEXT has the security protocol SSL",
-                "listener.security.protocol.map",
-                "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT");
+                "com.example.Mine");
+        assertRefused("Moldau loads no classes of others", "ssl.engine.factory.class", "com.example.Mine");
     }
 
     @Test
     void aSecretIsNotPrintedWhenItIsRefused() {
-        assertThatThrownBy(() -> config("ssl.keystore.password", "geheim"))
+        assertThatThrownBy(() -> config("admin.token", "geheim"))
                 .hasMessageContaining("[hidden]")
                 .hasMessageNotContaining("geheim");
     }
@@ -186,9 +179,9 @@ class NodeConfigTest {
 
     @Test
     void listenersOfClientsAloneGetAControllerListenerOfTheirOwn() {
-        assertThat(config("listeners", "PLAINTEXT://0.0.0.0:19092").listeners())
+        assertThat(config("listeners", "PLAINTEXT://127.0.0.1:19092").listeners())
                 .containsExactly(
-                        new Endpoint("PLAINTEXT", "PLAINTEXT", "0.0.0.0", 19092),
+                        new Endpoint("PLAINTEXT", "PLAINTEXT", "127.0.0.1", 19092),
                         new Endpoint("CONTROLLER", "PLAINTEXT", "127.0.0.1", 0));
     }
 
@@ -204,7 +197,7 @@ class NodeConfigTest {
     @Test
     void listenerNamesDoNotDependOnCase() {
         NodeConfig config = config(
-                "listeners", "internal://:9092,controller://:9093",
+                "listeners", "internal://localhost:9092,controller://localhost:9093",
                 "inter.broker.listener.name", "Internal",
                 "listener.security.protocol.map", "Internal:plaintext,CONTROLLER:PLAINTEXT");
         assertThat(config.interBrokerListener()).isEqualTo("INTERNAL");
@@ -272,7 +265,26 @@ class NodeConfigTest {
     }
 
     @Test
-    void pluginKeysOfTheReferencesAuthorizerAreHarmlessAlone() {
+    void superUsersHaveATypeAndAreNeededWhereControllersElect() {
+        String authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+        assertRefused("'admin' has no type: write User:admin", "super.users", "User:a;admin");
+        assertThat(config("authorizer.class.name", authorizer, "super.users", "User:admin")
+                        .hasAuthorizer())
+                .isTrue();
+        assertThat(config("authorizer.class.name", authorizer, "allow.everyone.if.no.acl.found", "true")
+                        .hasAuthorizer())
+                .isTrue();
+        assertRefused("nobody could make the first ACL", "authorizer.class.name", authorizer);
+        assertRefused(
+                "super.users is empty",
+                "authorizer.class.name",
+                authorizer,
+                "controller.quorum.voters",
+                "1@localhost:9093,2@localhost:9094");
+    }
+
+    @Test
+    void keysOfTheAuthorizerAreHarmlessAlone() {
         assertThat(config("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true")
                         .nodeId())
                 .isEqualTo(1);

@@ -47,6 +47,19 @@ class ReferenceKeysTest {
             "max.connections.per.ip.overrides",
             "background.threads",
             "num.recovery.threads.per.data.dir",
+            "sasl.enabled.mechanisms",
+            "sasl.jaas.config",
+            "sasl.kerberos.kinit.cmd",
+            "sasl.kerberos.min.time.before.relogin",
+            "sasl.kerberos.principal.to.local.rules",
+            "sasl.kerberos.service.name",
+            "sasl.kerberos.ticket.renew.jitter",
+            "sasl.kerberos.ticket.renew.window.factor",
+            "sasl.login.refresh.buffer.seconds",
+            "sasl.login.refresh.min.period.seconds",
+            "sasl.login.refresh.window.factor",
+            "sasl.login.refresh.window.jitter",
+            "sasl.mechanism.inter.broker.protocol",
             "listeners",
             "listener.security.protocol.map",
             "max.decompressed.message.bytes");
@@ -62,7 +75,7 @@ class ReferenceKeysTest {
                 })
                 .toList();
         List<String> ours = BrokerConfigKeys.AREAS.stream()
-                .filter(area -> area.keys() != MoldauKeys.ALL)
+                .filter(area -> area.keys() != MoldauKeys.ALL && area.keys() != AuthorizerKeys.ALL)
                 .flatMap(area -> area.keys().stream())
                 .map(known -> line(known) + " " + known.update().text())
                 .toList();

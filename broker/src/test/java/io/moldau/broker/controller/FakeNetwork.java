@@ -6,6 +6,7 @@ import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.peer.Reachability;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.wire.protocol.Message;
@@ -74,6 +75,11 @@ final class FakeNetwork implements PeerClients {
                     @Override
                     public String principal() {
                         return "User:ANONYMOUS";
+                    }
+
+                    @Override
+                    public Rights rights() {
+                        return Rights.ALL;
                     }
 
                     @Override

@@ -22,8 +22,17 @@ class DataDirectoriesTest {
     private Path temp;
 
     private DataDirectories open(int nodeId, @Nullable String cluster, String... names) {
+        return openNeeding(null, nodeId, cluster, names);
+    }
+
+    private DataDirectories openNeeding(
+            @Nullable String needed, int nodeId, @Nullable String cluster, String... names) {
         return DataDirectories.open(
-                List.of(names).stream().map(temp::resolve).toList(), nodeId, cluster, new SplittableRandom(1));
+                List.of(names).stream().map(temp::resolve).toList(),
+                needed == null ? null : temp.resolve(needed),
+                nodeId,
+                cluster,
+                new SplittableRandom(1));
     }
 
     @Test
@@ -101,6 +110,20 @@ class DataDirectoriesTest {
         assertThatThrownBy(() -> open(1, null, "a")).hasMessageContaining("has version 0, Moldau reads version 1");
         Files.writeString(temp.resolve("a/meta.properties"), "version=1\nnode.id=1\n");
         assertThatThrownBy(() -> open(1, null, "a")).hasMessageContaining("has no cluster.id");
+    }
+
+    @Test
+    void oneThatCannotBeUsedIsLeftOut() throws IOException {
+        open(1, CLUSTER, "a", "b");
+        Files.delete(temp.resolve("b/meta.properties"));
+        Files.createDirectories(temp.resolve("b/meta.properties"));
+        Files.writeString(temp.resolve("file"), "");
+        var directories = openNeeding("a", 1, null, "file", "a", "b");
+        assertThat(directories.clusterId()).isEqualTo(CLUSTER);
+        assertThat(directories.directoryIds()).containsOnlyKeys(temp.resolve("a"));
+        assertThat(directories.failures()).containsOnlyKeys(temp.resolve("file"), temp.resolve("b"));
+        assertThatThrownBy(() -> openNeeding("file", 1, null, "file", "a"))
+                .hasMessageContaining("Data directory " + temp.resolve("file") + " cannot be created");
     }
 
     @Test

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.delayed.DeadlineWheel;
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.sasl.LoginState;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.ApiVersionsRequestData;
@@ -43,6 +45,8 @@ class ConnectionHandlerTest {
     private final List<byte[]> produced = new ArrayList<>();
     private boolean answerAtOnce = true;
     private RequestMemory memory = new RequestMemory(1 << 20);
+    private final RequestMemory strangers = new RequestMemory(1 << 20);
+    private LoginState login = LoginState.of(false);
 
     private final Deadlines deadlines = new Deadlines() {
         @Override
@@ -93,16 +97,21 @@ class ConnectionHandlerTest {
         channel.config().setRecvByteBufAllocator(receive);
         channel.pipeline()
                 .addLast(new ConnectionHandler(
-                        new ConnectionHandler.Shared(
+                        new ConnectionSurroundings(
                                 router,
                                 NodeRequestHandler.NONE,
                                 metrics,
                                 memory,
+                                strangers,
                                 new UnsentMemory(1 << 20),
                                 new ConnectionLimits(10, 10, java.util.Map.of()),
+                                ClientQuotas.NONE,
                                 config,
-                                loop -> deadlines),
+                                loop -> deadlines,
+                                Access.OPEN),
                         "PLAINTEXT",
+                        ListenerLimits.NONE,
+                        login,
                         receive));
         channel.pipeline().fireChannelActive();
         return channel;

@@ -74,6 +74,11 @@ public final class HeapMemory implements MemorySource {
         }
 
         @Override
+        public BufferRecords part(int from, int length) {
+            return new Slice(block, position + from, length);
+        }
+
+        @Override
         public BufferRecords retain() {
             block.take();
             return this;

@@ -79,6 +79,28 @@ class LeaderStateTest {
         assertThat(state.lowWatermark(5, ALL)).isEqualTo(5); // its own
     }
 
+    @Test
+    void oneThatMayNotGetOnLeavesEarlierAndIsNotWaitedFor() {
+        var impatient = new LeaderState.Eligibility() {
+            @Override
+            public boolean isEligible(int brokerId, long brokerEpoch) {
+                return true;
+            }
+
+            @Override
+            public long lagLimitNanos(int brokerId, long maxLagNanos) {
+                return brokerId == 2 ? 10 : maxLagNanos;
+            }
+        };
+        var state = leader(List.of(1, 2, 3), List.of(1, 2, 3), 10, 5);
+        fetch(state, 2, 5, 1);
+        fetch(state, 3, 5, 1);
+        assertThat(ids(state.proposeShrink(60, 100, impatient))).containsExactly(1, 3);
+        state.onRegistration(4, List.of(1, 2, 3), List.of(1, 3), 61);
+        state.onFollowerFetch(2, 5, 0, 102, 62, 100, impatient);
+        assertThat(state.onFollowerFetch(3, 10, 0, 103, 63, 100, impatient)).isEqualTo(10);
+    }
+
     private static LeaderState.Eligibility without(int down) {
         return new LeaderState.Eligibility() {
             @Override
@@ -123,7 +145,7 @@ class LeaderStateTest {
     void aMemberProposedToLeaveCountsUntilTheControllerHasAgreed() {
         var state = leader(List.of(1, 2), List.of(1, 2), 10, 5);
         fetch(state, 2, 5, 1);
-        assertThat(ids(state.proposeShrink(100, 10))).containsExactly(1);
+        assertThat(ids(state.proposeShrink(100, 10, ALL))).containsExactly(1);
         assertThat(state.onLocalAppend(11, 0)).isEqualTo(5);
         assertThat(state.onRegistration(4, List.of(1, 2), List.of(1), 101)).isEqualTo(11);
     }
@@ -138,8 +160,8 @@ class LeaderStateTest {
         state.onLocalAppend(30, 0);
         fetch(state, 2, 20, 100);
         assertThat(caughtUp(state, 2)).isEqualTo(50);
-        assertThat(state.proposeShrink(105, 60)).isNull();
-        assertThat(state.proposeShrink(120, 60)).isNotNull();
+        assertThat(state.proposeShrink(105, 60, ALL)).isNull();
+        assertThat(state.proposeShrink(120, 60, ALL)).isNotNull();
     }
 
     @Test
@@ -197,8 +219,8 @@ class LeaderStateTest {
         var state = leader(List.of(1, 2), List.of(1, 2), 10, 5);
         fetch(state, 2, 10, 1);
         state.onLocalAppend(11, 1000);
-        assertThat(state.proposeShrink(1000 + LAG, LAG)).isNull();
-        assertThat(ids(state.proposeShrink(1001 + LAG, LAG))).containsExactly(1);
+        assertThat(state.proposeShrink(1000 + LAG, LAG, ALL)).isNull();
+        assertThat(ids(state.proposeShrink(1001 + LAG, LAG, ALL))).containsExactly(1);
     }
 
     @Test
@@ -245,7 +267,7 @@ class LeaderStateTest {
                     }
                 }
                 case 4 -> {
-                    IsrProposal proposal = state.proposeShrink(now, 20);
+                    IsrProposal proposal = state.proposeShrink(now, 20, ALL);
                     if (proposal != null) {
                         assertThat(proposed).isNull();
                         proposed = new TreeSet<>(proposal.brokerIds());

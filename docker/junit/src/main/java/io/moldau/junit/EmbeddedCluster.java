@@ -24,10 +24,9 @@ import java.util.stream.Stream;
 /// One to several brokers in this process, on free ports of the loopback interface, with their data in a temporary
 /// folder. The first broker is also the controller, so that no port has to be known before it is bound.
 ///
-/// Topics are created by use, with as many replicas as there are brokers, at most three. Groups begin at once instead
-/// of
-/// waiting for more members. Everything else is Kafka's default, and any setting can be given. Start and stop belong to
-/// one thread.
+/// Topics are created by use, with as many replicas as there are brokers, at most three. Groups begin at once
+/// instead of waiting for more members. Everything else is Kafka's default, and any setting can be given. Start and
+/// stop belong to one thread.
 public final class EmbeddedCluster implements AutoCloseable {
 
     private static final Duration READY = Duration.ofSeconds(60);

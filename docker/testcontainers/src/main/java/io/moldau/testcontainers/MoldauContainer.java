@@ -77,6 +77,7 @@ public class MoldauContainer extends GenericContainer<MoldauContainer> {
         all.put("inter.broker.listener.name", "INSIDE");
         all.put("listener.security.protocol.map", "OUTSIDE:PLAINTEXT,INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT");
         all.put("admin.listener", "http://:" + ADMIN_PORT);
+        all.put("moldau.allow.anonymous.listeners", "OUTSIDE,INSIDE,admin.listener");
         var script = new StringBuilder("#!/bin/sh\nexec /opt/moldau/bin/container start");
         all.forEach((key, value) -> script.append(" -o '")
                 .append((key + "=" + value).replace("'", "'\\''"))

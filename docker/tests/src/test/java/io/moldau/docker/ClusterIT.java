@@ -52,6 +52,7 @@ class ClusterIT {
         var node = new NodeContainer(id);
         return node.with("MOLDAU_CONTROLLER_QUORUM_VOTERS", voters)
                 .with("MOLDAU_LISTENERS", "OUTSIDE://:9092,INSIDE://:19092,CONTROLLER://:9093")
+                .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "OUTSIDE,INSIDE,CONTROLLER")
                 .with(
                         "MOLDAU_ADVERTISED_LISTENERS",
                         "OUTSIDE://" + node.bootstrap() + ",INSIDE://" + NodeContainer.peerName(id) + ":19092")

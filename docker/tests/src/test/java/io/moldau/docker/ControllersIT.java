@@ -84,6 +84,7 @@ class ControllersIT {
         return new NodeContainer(id)
                 .with("MOLDAU_PROCESS_ROLES", "controller")
                 .with("MOLDAU_LISTENERS", "CONTROLLER://:9093")
+                .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "CONTROLLER")
                 .with("MOLDAU_ADVERTISED_LISTENERS", "CONTROLLER://" + NodeContainer.peerName(id) + ":9093")
                 .with("MOLDAU_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", NodeContainer.peerName(FIRST) + ":9093")
                 .with("MOLDAU_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE", "true")
@@ -94,6 +95,7 @@ class ControllersIT {
         var broker = new NodeContainer(1);
         return broker.with("MOLDAU_PROCESS_ROLES", "broker")
                 .with("MOLDAU_LISTENERS", "OUTSIDE://:9092,INSIDE://:19092")
+                .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "OUTSIDE,INSIDE")
                 .with(
                         "MOLDAU_ADVERTISED_LISTENERS",
                         "OUTSIDE://" + broker.bootstrap() + ",INSIDE://" + NodeContainer.peerName(1) + ":19092")

@@ -37,6 +37,7 @@ class ImageIT {
     private static NodeContainer node() {
         var node = new NodeContainer(1).withMemory(256);
         return node.with("MOLDAU_LISTENERS", "OUTSIDE://:9092,INSIDE://:19092")
+                .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "OUTSIDE,INSIDE")
                 .with("MOLDAU_ADVERTISED_LISTENERS", "OUTSIDE://" + node.bootstrap() + ",INSIDE://localhost:19092")
                 .with("MOLDAU_INTER_BROKER_LISTENER_NAME", "INSIDE")
                 .with(

@@ -20,9 +20,8 @@ import org.apache.kafka.common.serialization.VoidDeserializer;
 import org.apache.kafka.common.serialization.VoidSerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A producer that sends numbers to all partitions of a topic in turn and remembers which were acknowledged, from its
-/// own
-/// thread.
+/// A producer that sends numbers to all partitions of a topic in turn and remembers which were acknowledged, from
+/// its own thread.
 final class NumberedRecords implements AutoCloseable {
 
     private static final long PAUSE_MS = 5;

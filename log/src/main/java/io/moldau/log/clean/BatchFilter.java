@@ -6,6 +6,7 @@ import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordCursor;
+import io.moldau.wire.record.RewrittenBatch;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Map;
@@ -142,18 +143,16 @@ final class BatchFilter {
     }
 
     private ByteBuffer rebuilt(RecordBatch batch, boolean newHorizon) {
-        var builder = BatchBuilder.like(batch).compression(batch.compression());
-        Long horizon = horizon(batch, newHorizon);
-        if (horizon != null) {
-            builder.deleteHorizon(horizon);
-        }
-        cursor.open(batch, DecompressionLimits.DEFAULT);
-        while (cursor.next()) {
-            if (retained.get(cursor.index())) {
-                builder.append(cursor.record());
+        Compression codec = batch.compression();
+        try (var rewritten = new RewrittenBatch(batch, codec, codec.defaultLevel(), horizon(batch, newHorizon))) {
+            cursor.open(batch, DecompressionLimits.DEFAULT);
+            while (cursor.next()) {
+                if (retained.get(cursor.index())) {
+                    rewritten.add(cursor);
+                }
             }
+            return rewritten.build();
         }
-        return builder.lastOffset(batch.lastOffset()).build();
     }
 
     private @Nullable Long horizon(RecordBatch batch, boolean newHorizon) {

@@ -291,7 +291,7 @@ public final class Cleaning {
             if (position + size > Integer.MAX_VALUE) {
                 throw new IOException("The compacted form of '" + target.path() + "' would exceed 2 GiB");
             }
-            target.index(batch.lastOffset(), batch.maxTimestamp(), (int) position, size, config.indexIntervalBytes());
+            target.index(batch, (int) position, config.indexIntervalBytes());
             if (size > output.remaining()) {
                 append(batch.slice());
             } else {

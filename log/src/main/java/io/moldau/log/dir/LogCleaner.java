@@ -208,7 +208,7 @@ public final class LogCleaner {
                 from = cleanOnce(log, from, upTo, config, workspace, pace);
             }
         } catch (StorageException e) {
-            LOG.warn("Compaction stopped at a failing log directory path={}", e.directory(), e);
+            LOG.warn("Compaction stopped at a failing log directory path={}", e.directory());
         } catch (IOException | RuntimeException e) {
             // Whatever it was: the log has lost nothing by it, and the others are still to be compacted.
             failed(log, e);
@@ -280,11 +280,16 @@ public final class LogCleaner {
                         log.isInDoubt() ? 0 : log.view().sizeInBytes(),
                         String.valueOf(cause.getMessage())));
         LOG.error(
-                "A log cannot be compacted and grows until it can; it is tried again partition={} failures={} inMs={}",
+                "A log cannot be compacted and grows until it can; it is tried again partition={} failures={} inMs={}"
+                        + " cause={}",
                 log.topicPartition(),
                 count,
                 pause,
-                cause);
+                cause.toString());
+        if (!(cause instanceof IOException || cause instanceof ApiException)) {
+            // No file says where to look.
+            LOG.error("It is a fault of the program partition={}", log.topicPartition(), cause);
+        }
         metrics.cleaningFailed(log.topicPartition());
         tellUncleanable();
     }

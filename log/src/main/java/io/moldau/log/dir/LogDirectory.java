@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,10 @@ final class LogDirectory implements LogJournal {
     private static final String STRAY_SUFFIX = "-stray";
     private static final String FUTURE_SUFFIX = "-future";
     private static final Pattern FUTURE = Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}" + FUTURE_SUFFIX);
+
+    // Strays in Kafka's eyes, which lets them lie.
+    private static final Pattern DAMAGED = Pattern.compile("(.+)\\.damaged([0-9a-f]{16})" + STRAY_SUFFIX);
+    private static final long DAMAGED_KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// Told once when the directory fails.
     interface FailureListener {
@@ -126,19 +131,24 @@ final class LogDirectory implements LogJournal {
             if (lock != null) {
                 closeQuietly(lock, path);
             }
-            return new LogDirectory(
-                    storage,
-                    path,
-                    listener,
-                    new LogDirState.Offline(path, e),
-                    -1,
-                    null,
-                    null,
-                    Map.of(),
-                    List.of(),
-                    CleanerCheckpoint.empty(storage, path),
-                    space);
+            return failed(storage, path, listener, e);
         }
+    }
+
+    /// One that is offline from the beginning.
+    static LogDirectory failed(LogStorage storage, Path path, FailureListener listener, IOException cause) {
+        return new LogDirectory(
+                storage,
+                path,
+                listener,
+                new LogDirState.Offline(path, cause),
+                -1,
+                null,
+                null,
+                Map.of(),
+                List.of(),
+                CleanerCheckpoint.empty(storage, path),
+                new DirectorySpace(storage, path));
     }
 
     /// Adds the partitions on disk that the journal knows nothing of: those that Kafka wrote, or that somebody
@@ -157,7 +167,7 @@ final class LogDirectory implements LogJournal {
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {
-            if (name.endsWith(DELETE_SUFFIX)) {
+            if (name.endsWith(DELETE_SUFFIX) || DAMAGED.matcher(name).matches()) {
                 leftovers.add(path.resolve(name));
                 continue;
             }
@@ -429,7 +439,7 @@ final class LogDirectory implements LogJournal {
     void close(List<PartitionLog> logs, long brokerEpoch, Predicate<TopicPartition> inDoubt) {
         if (isOnline()) {
             if (space.level() == SpaceLevel.FULL) {
-                space.giveUpReserve();
+                space.makeRoom();
             }
             try {
                 closeCleanly(logs, brokerEpoch, inDoubt);
@@ -539,8 +549,28 @@ final class LogDirectory implements LogJournal {
         return uniqueName(partition, unique, STRAY_SUFFIX);
     }
 
+    /// The name of a directory whose log was damaged and is copied anew.
+    static String damagedName(TopicPartition partition, long nowMs) {
+        return named(partition, "damaged" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
+    }
+
+    static boolean isDamagedCopyOf(Path path, TopicPartition partition) {
+        var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
+        return matcher.matches() && matcher.group(1).equals(partition.toString());
+    }
+
+    /// When a directory goes that is no partition's any more: at once, unless it was kept because it was damaged.
+    static long deleteAtMs(Path path, long nowMs) {
+        var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
+        return matcher.matches() ? HexFormat.fromHexDigitsToLong(matcher.group(2)) + DAMAGED_KEPT_MS : nowMs;
+    }
+
     private static String uniqueName(TopicPartition partition, Uuid unique, String ending) {
         var id = Long.toHexString(unique.mostSignificantBits()) + Long.toHexString(unique.leastSignificantBits());
+        return named(partition, id, ending);
+    }
+
+    private static String named(TopicPartition partition, String id, String ending) {
         var suffix = "-" + partition.partition() + "." + id + ending;
         var topic = partition.topic();
         return topic.substring(0, Math.min(topic.length(), 255 - suffix.length())) + suffix;

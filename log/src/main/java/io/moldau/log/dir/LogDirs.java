@@ -115,6 +115,21 @@ public final class LogDirs implements AutoCloseable {
     public static LogDirs openAtOnce(
             List<Path> directories, LogStorage storage, Time time, LogDirsConfig config, LogMetrics metrics)
             throws IOException {
+        return openAtOnce(directories, Map.of(), storage, time, config, metrics);
+    }
+
+    /// The same, where some are known to have failed: nothing in those is touched, and they are offline.
+    ///
+    /// @param failures why they cannot be used
+    /// @throws IOException if not one of the directories can be used
+    public static LogDirs openAtOnce(
+            List<Path> directories,
+            Map<Path, IOException> failures,
+            LogStorage storage,
+            Time time,
+            LogDirsConfig config,
+            LogMetrics metrics)
+            throws IOException {
         var environment = new LogEnvironment(
                 storage,
                 time,
@@ -127,7 +142,11 @@ public final class LogDirs implements AutoCloseable {
         var dirs = new LogDirs(environment, config);
         IOException failure = null;
         for (var path : directories) {
-            var directory = LogDirectory.open(storage, path.toAbsolutePath().normalize(), dirs::onFailure);
+            var absolute = path.toAbsolutePath().normalize();
+            var known = failures.get(path);
+            var directory = known == null
+                    ? LogDirectory.open(storage, absolute, dirs::onFailure)
+                    : LogDirectory.failed(storage, absolute, dirs::onFailure, known);
             dirs.directories.add(directory);
             if (directory.state() instanceof LogDirState.Offline(Path ignored, IOException cause)) {
                 failure = cause;
@@ -177,7 +196,7 @@ public final class LogDirs implements AutoCloseable {
             }
         });
         for (var path : directory.takeLeftToDelete()) {
-            doomed.add(new DoomedDirectory(path, directory, nowMs));
+            doomed.add(new DoomedDirectory(path, directory, LogDirectory.deleteAtMs(path, nowMs)));
         }
     }
 
@@ -389,6 +408,31 @@ public final class LogDirs implements AutoCloseable {
         log.renameForDeletion(LogDirectory.strayName(partition, Uuid.random(config.random())));
     }
 
+    /// Forgets a partition whose log cannot be opened. Its files are kept under another name, for a person to look at,
+    /// until room is needed, a week has gone or it happens again.
+    public void setAsideDamaged(TopicPartition partition) {
+        var log = logs.remove(partition);
+        if (log == null) {
+            return;
+        }
+        moves.cancel(partition);
+        var directory = directoryAt(log.logDir());
+        if (!directory.isOnline()) {
+            log.abandon();
+            return;
+        }
+        long nowMs = environment.time().milliseconds();
+        for (var earlier : List.copyOf(doomed)) {
+            if (LogDirectory.isDamagedCopyOf(earlier.path(), partition) && doomed.remove(earlier)) {
+                doomed.add(new DoomedDirectory(earlier.path(), earlier.owner(), nowMs));
+            }
+        }
+        var kept = log.renameForDeletion(LogDirectory.damagedName(partition, nowMs));
+        if (kept != null) {
+            doomed.add(new DoomedDirectory(kept, directory, LogDirectory.deleteAtMs(kept, nowMs)));
+        }
+    }
+
     private LogDirectory directoryAt(Path path) {
         for (var directory : directories) {
             if (directory.path().equals(path)) {
@@ -470,7 +514,7 @@ public final class LogDirs implements AutoCloseable {
             } catch (ApiException e) {
                 LOG.warn("Retention passes over a log partition={} reason={}", log.topicPartition(), e.getMessage());
             }
-            heldByFuture += log.isRetentionHeldByFuture() ? 1 : 0;
+            heldByFuture += log.heldRetention() == null ? 0 : 1;
             doomedBytes += log.doomedBytes();
         }
         environment.metrics().retentionLooked(heldByFuture, doomedBytes);

@@ -124,10 +124,13 @@ public final class LogRecovery {
             } catch (StorageException e) {
                 giveUp(directory, List.of(next.log()));
             } catch (ApiException e) {
-                LOG.error(
-                        "A log cannot be used partition={} reason={}",
-                        next.log().topicPartition(),
-                        e.getMessage());
+                // One that is refused has said so.
+                if (next.log().refusal() == null) {
+                    LOG.error(
+                            "A log cannot be used partition={} reason={}",
+                            next.log().topicPartition(),
+                            e.getMessage());
+                }
             }
             done(next);
         }

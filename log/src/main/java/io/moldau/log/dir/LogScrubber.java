@@ -100,7 +100,8 @@ public final class LogScrubber {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     LOG.info(
-                            "A damaged segment was written anew, with records of another replica partition={} offsets={}-{} file={}",
+                            "A damaged segment was written anew, with records of another replica partition={}"
+                                    + " offsets={}-{} file={}",
                             log.topicPartition(),
                             damage.fromOffset(),
                             damage.toOffset(),
@@ -151,9 +152,9 @@ public final class LogScrubber {
                 metrics.scrubbed(bytes, time.milliseconds());
             }
         } catch (StorageException e) {
-            LOG.warn("A check of files stopped at a failing log directory path={}", e.directory(), e);
+            LOG.warn("A check of files stopped at a failing log directory path={}", e.directory());
         } catch (ApiException | IOException e) {
-            LOG.warn("A log cannot be checked partition={}", log.topicPartition(), e);
+            LOG.warn("A log cannot be checked partition={} cause={}", log.topicPartition(), e.toString());
         }
         return true;
     }

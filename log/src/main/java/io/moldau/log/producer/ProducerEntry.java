@@ -2,13 +2,14 @@ package io.moldau.log.producer;
 
 import io.moldau.wire.record.RecordBatch;
 
-/// One producer as the log remembers it: epoch, the last five batches of that epoch, the open transaction.
+/// One producer as the log remembers it: epoch, the last batches of that epoch, the open transaction.
 ///
 /// Mutable; belongs to one [ProducerStates].
 final class ProducerEntry {
 
-    /// As many as a client may have in flight.
-    static final int BATCHES_KEPT = 5;
+    /// A client may have five in flight on each connection: at the leader before and at this one. Were only five kept,
+    /// as in Kafka, one before them that is sent again would be refused, though it is in the log.
+    static final int BATCHES_KEPT = 10;
 
     static final long NO_TRANSACTION = -1L;
 

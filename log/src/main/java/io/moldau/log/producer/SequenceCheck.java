@@ -10,7 +10,7 @@ public sealed interface SequenceCheck {
 
     record InOrder() implements SequenceCheck {}
 
-    /// The batch is one of the last five of this producer; it is in the log at these offsets.
+    /// The batch is one of the last ten of this producer; it is in the log at these offsets.
     record Duplicate(long baseOffset, long lastOffset, long timestamp) implements SequenceCheck {}
 
     /// The batch would be the first of a transaction in this log, and the transaction coordinator has to be asked.

@@ -504,7 +504,7 @@ public final class LogLoader {
             if (!follows || !segment.canHold(batch.lastOffset())) {
                 return false;
             }
-            segment.index(batch.lastOffset(), batch.maxTimestamp(), position, batch.sizeInBytes(), indexIntervalBytes);
+            segment.index(batch, position, indexIntervalBytes);
             int epoch = batch.partitionLeaderEpoch();
             if (epoch > epochs.latestEpoch()) {
                 epochs = epochs.assign(epoch, batch.baseOffset());

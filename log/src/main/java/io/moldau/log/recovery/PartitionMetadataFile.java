@@ -19,9 +19,13 @@ public final class PartitionMetadataFile {
 
     private PartitionMetadataFile() {}
 
+    /// Whoever calls this forces the file and its name.
     public static void write(LogStorage storage, Path directory, Uuid topicId) throws IOException {
-        var text = "version: 0\ntopic_id: " + topicId + "\n";
-        storage.replace(directory.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8), false);
+        storage.replace(directory.resolve(FILE_NAME), content(topicId), false);
+    }
+
+    private static byte[] content(Uuid topicId) {
+        return ("version: 0\ntopic_id: " + topicId + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /// The topic's id, [Uuid#ZERO] if there is no readable file.
@@ -65,7 +69,7 @@ public final class PartitionMetadataFile {
         }
         if (id == null && known && storage.isDirectory(directory)) {
             LOG.warn("Writing a missing or damaged file again file={} topicId={}", path, topicId);
-            write(storage, directory, topicId);
+            storage.replace(path, content(topicId), true);
         } else if (id != null && known && !id.equals(topicId) && !id.equals(Uuid.ZERO)) {
             throw new CorruptLogException("'" + path + "' names topic id " + id + ", but this was the directory of "
                     + topicId + ": the file is damaged, or the directory is that of another topic. Put back what"

@@ -12,6 +12,11 @@ package io.moldau.log.scrub;
 public record Damage(
         long segment, int fromPosition, int toPosition, long fromOffset, long toOffset, String what, boolean hopeless) {
 
+    /// All records are there; the segment is written anew for the sake of its other files.
+    static Damage ofIndex(long segment, String what) {
+        return new Damage(segment, 0, 0, segment, segment, what, false);
+    }
+
     public boolean holds(long offset) {
         return fromOffset <= offset && offset < toOffset;
     }

@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 
-/// Reads all of a log's records and checks them, at the pace it is given. What is damaged the log is told of. Used by
+/// Reads all of a log's records and checks them and the indexes, at the pace it is given. What is damaged the log is
+/// told of. Used by
 /// one thread; the log is appended to and read meanwhile.
 public final class LogScrub {
 
@@ -36,6 +37,10 @@ public final class LogScrub {
                 int size = last ? view.activeSize() : segments.get(i).sizeInBytes();
                 long endOffset =
                         last ? view.view().logEndOffset() : segments.get(i + 1).baseOffset();
+                if (endOffset <= view.view().logStartOffset()) {
+                    // It goes with the next retention.
+                    continue;
+                }
                 if (!scrub(log, view, segments.get(i), size, endOffset)) {
                     return -1;
                 }
@@ -48,12 +53,14 @@ public final class LogScrub {
     private boolean scrub(PartitionLog log, CleaningView view, LogSegment segment, int size, long endOffset)
             throws IOException {
         var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, log.leaderEpochs()), buffer);
+        var indexes = segment.checkIndexes();
         var found = new ArrayList<Damage>();
         int regionStart = 0;
         int unpaced = 0;
         while (true) {
             int before = check.nextPosition();
             if (check.next()) {
+                indexes.batch(check.position(), check.lastOffset(), check.maxTimestamp());
                 unpaced += check.nextPosition() - before;
                 if (unpaced >= CHUNK) {
                     if (!pace.spent(unpaced)) {
@@ -74,6 +81,13 @@ public final class LogScrub {
             found.add(damage);
             check.skip();
             regionStart = check.nextPosition();
+        }
+        if (found.isEmpty()) {
+            // With records the indexes are made again anyway.
+            String wrong = indexes.result(segment != view.segments().getLast());
+            if (wrong != null) {
+                found.add(Damage.ofIndex(segment.baseOffset(), wrong));
+            }
         }
         if (!found.isEmpty()) {
             log.damaged(view, segment, found);

@@ -94,6 +94,7 @@ public final class Mending {
                 int position = mended.sizeInBytes() + check.position() - copyFrom;
                 int size = check.nextPosition() - check.position();
                 mended.index(
+                        check.firstOffset(),
                         check.lastOffset(),
                         check.maxTimestamp(),
                         position,
@@ -155,12 +156,7 @@ public final class Mending {
             var batches = new RecordBatches(fetched.duplicate());
             while (batches.tryNext() == RecordBatches.Step.BATCH) {
                 RecordBatch batch = batches.batch();
-                mended.index(
-                        batch.lastOffset(),
-                        batch.maxTimestamp(),
-                        position,
-                        batch.sizeInBytes(),
-                        log.config().indexIntervalBytes());
+                mended.index(batch, position, log.config().indexIntervalBytes());
                 position += batch.sizeInBytes();
                 next = batch.nextOffset();
             }

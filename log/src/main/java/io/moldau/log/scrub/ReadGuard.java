@@ -116,6 +116,19 @@ public final class ReadGuard {
         }
     }
 
+    /// The offset, or where records go on if it is among some that nobody has any more.
+    public long behindHopeless(LogSegment segment, long offset) {
+        for (var damage : damages) {
+            if (damage.hopeless()
+                    && damage.segment() == segment.baseOffset()
+                    && damage.ofRecords()
+                    && damage.holds(offset)) {
+                return damage.toOffset();
+            }
+        }
+        return offset;
+    }
+
     private void refuse(LogSegment segment, long offset) {
         for (var damage : damages) {
             if (damage.segment() == segment.baseOffset() && damage.ofRecords() && damage.holds(offset)) {

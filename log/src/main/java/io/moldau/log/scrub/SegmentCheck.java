@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// offset, length and leader epoch, which no checksum covers.
 ///
 /// An offset is held against the batch before, the batch behind and the offsets the segment may have; an epoch against
-/// the log's history of epochs. Where batches are missing between two (compaction), an offset that was changed into the
-/// gap is not noticed by this.
+/// the log's history of epochs. Where batches are missing between two (compaction), an offset could have been changed
+/// into the gap: there the offset index has an entry for the batch. That one may be damaged instead. It is if it does
+/// not fit into the gap, if the time index has the batch where the batch says it is, or if one flipped bit explains the
+/// entry and not the batch. Else nobody can tell, as with some batches that have no entry in the time index.
 ///
 /// Reads a piece of the file at a time into one buffer, however large a batch is. Used by one thread.
 public final class SegmentCheck {
@@ -43,6 +45,9 @@ public final class SegmentCheck {
         }
     }
 
+    /// No epoch, not even a damaged one that could be one.
+    private static final int NONE = Integer.MIN_VALUE;
+
     private final LogSegment segment;
     private final Bounds bounds;
     private final ByteBuffer buffer;
@@ -52,8 +57,9 @@ public final class SegmentCheck {
     private long bufferStart;
     private int nextPosition;
     private long expectedOffset;
-    private boolean epochWasOther;
+    private int otherEpochBefore = NONE;
     private @Nullable Damage damage;
+    private LogSegment.@Nullable Entries entries;
 
     /// @param buffer scratch space, the larger the faster; at least a header long
     public SegmentCheck(LogSegment segment, Bounds bounds, ByteBuffer buffer) {
@@ -68,7 +74,7 @@ public final class SegmentCheck {
         nextPosition = position;
         expectedOffset = offset;
         damage = null;
-        epochWasOther = false;
+        otherEpochBefore = NONE;
     }
 
     /// Goes on where an entry of the offset index leads.
@@ -100,6 +106,8 @@ public final class SegmentCheck {
                 // one it is this; else it cannot be told.
                 suspects = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1 ? 1 : 2;
                 wrong = "offset " + current.baseOffset + " does not fit between those before and behind it";
+            } else if (current.baseOffset > expectedOffset && !isAsIndexed()) {
+                wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
             } else if (epochIsDamaged()) {
                 wrong = "leader epoch " + current.epoch + ", the log's history says "
                         + bounds.epochs().epochForOffset(current.baseOffset);
@@ -140,6 +148,10 @@ public final class SegmentCheck {
         return expectedOffset - 1;
     }
 
+    public long firstOffset() {
+        return current.baseOffset;
+    }
+
     public long maxTimestamp() {
         return current.maxTimestamp;
     }
@@ -168,11 +180,49 @@ public final class SegmentCheck {
         return null;
     }
 
-    // A history that is wrong itself contradicts more than one batch.
+    /// Whether the offset index, if it speaks of the batch, says that it ends there. Where Kafka wrote several batches
+    /// at once, it may mean the last of them.
+    private boolean isAsIndexed() throws IOException {
+        if (entries == null) {
+            entries = segment.entries();
+        }
+        var entry = entries.at(current.position);
+        if (entry == null || entry.lastOffset() == current.nextOffset() - 1) {
+            return true;
+        }
+        var next = entries.next();
+        int end = next == null ? bounds.size() : next.position();
+        var later = new Header();
+        read(later, current.nextPosition());
+        while (later.plausible && later.position < end && later.nextOffset() - 1 < entry.lastOffset()) {
+            read(later, later.nextPosition());
+        }
+        return later.plausible && later.position < end && later.nextOffset() - 1 == entry.lastOffset()
+                || !fitsIntoGap(entry.lastOffset())
+                || segment.isInTimeIndex(current.nextOffset() - 1, current.maxTimestamp)
+                || isEntryFlipped(entry.lastOffset());
+    }
+
+    private boolean isEntryFlipped(long lastOffset) {
+        long here = current.nextOffset() - 1;
+        boolean entryExplainsIt = Long.bitCount(lastOffset - segment.baseOffset() ^ here - segment.baseOffset()) == 1;
+        boolean batchExplainsIt = Long.bitCount(lastOffset - current.lastOffsetDelta ^ current.baseOffset) == 1;
+        return entryExplainsIt && !batchExplainsIt;
+    }
+
+    /// Whether the batch could end with this offset, as far as the batches around it say.
+    private boolean fitsIntoGap(long lastOffset) {
+        long end = behind.plausible ? behind.baseOffset : bounds.endOffset();
+        return lastOffset - current.lastOffsetDelta >= expectedOffset && lastOffset < end;
+    }
+
+    // A history that is wrong itself contradicts neighbours of one epoch; two that are damaged differ.
     private boolean epochIsDamaged() {
-        boolean before = epochWasOther;
-        epochWasOther = isOtherEpoch(current);
-        return epochWasOther && !before && !(behind.plausible && isOtherEpoch(behind));
+        int before = otherEpochBefore;
+        otherEpochBefore = isOtherEpoch(current) ? current.epoch : NONE;
+        return otherEpochBefore != NONE
+                && otherEpochBefore != before
+                && !(behind.plausible && behind.epoch == current.epoch && isOtherEpoch(behind));
     }
 
     private boolean isOtherEpoch(Header header) {

@@ -5,9 +5,11 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,8 @@ public final class LogSegment {
     private long firstBatchTimestamp = -1;
     private int bytesSinceIndexEntry;
     private int lastBatchPosition = -1;
+    // Behind the last batch that is in the indexes.
+    private long nextOffset;
     // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
     private volatile long peekedMaxTimestamp = NOT_PEEKED;
 
@@ -69,6 +73,7 @@ public final class LogSegment {
         this.size = size;
         this.createdMs = nowMs;
         this.offsetOfMaxTimestamp = baseOffset;
+        this.nextOffset = baseOffset;
         this.offsetIndex = SparseIndex.ofOffsets(
                 storage, SegmentFiles.path(directory, baseOffset, SegmentFiles.OFFSET_INDEX + suffix));
         this.timeIndex = SparseIndex.ofTimes(
@@ -250,7 +255,19 @@ public final class LogSegment {
     /// Enters one batch, in order, into the indexes.
     ///
     /// @param position where in the file it begins
-    public void index(long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
+    public void index(RecordBatch batch, int position, int indexIntervalBytes) {
+        index(
+                batch.baseOffset(),
+                batch.lastOffset(),
+                batch.maxTimestamp(),
+                position,
+                batch.sizeInBytes(),
+                indexIntervalBytes);
+    }
+
+    /// The same with what is needed of the batch.
+    public void index(
+            long firstOffset, long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
         if (position == 0) {
             firstBatchTimestamp = timestamp;
         }
@@ -259,9 +276,14 @@ public final class LogSegment {
             offsetOfMaxTimestamp = lastOffset;
             maxTimestamp = timestamp;
         }
-        if (bytesSinceIndexEntry > indexIntervalBytes) {
+        boolean due = bytesSinceIndexEntry > indexIntervalBytes;
+        if (due || firstOffset > nextOffset) {
+            // No checksum covers a batch's offset. Behind others their end vouches for it; behind a hole these entries.
             offsetIndex.append(relative(lastOffset), position);
             appendTimeEntry();
+        }
+        nextOffset = lastOffset + 1;
+        if (due) {
             bytesSinceIndexEntry = 0;
         }
         bytesSinceIndexEntry += sizeInBytes;
@@ -381,23 +403,31 @@ public final class LogSegment {
         if (indexesLoaded) {
             return false;
         }
-        boolean rebuild = !offsetIndex.load(Math.max(size - 1, 0)) || !timeIndex.load(Integer.MAX_VALUE);
+        boolean readable = readIndexes();
+        boolean rebuild = !readable;
         if (!rebuild && offsetIndex.count() > 0) {
             // The last entry must lead to the batch it speaks of, else the file belongs to another one.
             var header = new BatchHeader(file, scratch);
             rebuild = !header.moveTo(offsetIndex.lastValue(), size)
-                    || header.baseOffset() > baseOffset + offsetIndex.lastKey()
-                    || header.lastOffset() < baseOffset + offsetIndex.lastKey();
+                    || !isWithin(header, baseOffset + offsetIndex.lastKey())
+                            && (!isOneBitOff(header)
+                                    || followsOn(header.position(), header.baseOffset())
+                                    || isTimed(header.lastOffset(), header.maxTimestamp()));
         }
         if (!rebuild && timeIndex.count() > 0) {
-            rebuild = !isTimeOf(new SparseIndex.Entry(timeIndex.lastKey(), timeIndex.lastValue()), scratch);
+            rebuild = fitOf(new SparseIndex.Entry(timeIndex.lastKey(), timeIndex.lastValue()), scratch) == Fit.OTHER;
         }
         if (!rebuild && offsetIndex.count() == 0 && size > REBUILD_ABOVE) {
             // Right, and slow for as long as the segment lives.
             rebuild = true;
         }
+        if (rebuild && !rebuildIndexes(scratch) && readable) {
+            // It is the records that are damaged: what the files say of them is the better word.
+            rebuild = !readIndexes();
+        }
         if (rebuild) {
-            rebuildIndexes(scratch);
+            offsetIndex.write();
+            timeIndex.write();
         } else {
             restoreAppendState(size, scratch);
         }
@@ -405,10 +435,58 @@ public final class LogSegment {
         return rebuild;
     }
 
-    /// Whether the batch that a time entry leads to has that timestamp; if not, the file is damaged
-    /// or belongs to another segment. Whoever believed it would delete records too early or pass
-    /// over some.
-    private boolean isTimeOf(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
+    private static boolean isWithin(BatchHeader header, long offset) {
+        return header.baseOffset() <= offset && offset <= header.lastOffset();
+    }
+
+    /// Whether the time index speaks of a batch with this last offset and greatest timestamp. It bears witness where
+    /// the batch and the offset index contradict each other.
+    public boolean isInTimeIndex(long lastOffset, long timestamp) throws IOException {
+        ensureIndexes();
+        return isTimed(lastOffset, timestamp);
+    }
+
+    private boolean isTimed(long lastOffset, long timestamp) throws IOException {
+        var entry = timeIndex.floorEntry(timestamp);
+        return entry != null && entry.key() == timestamp && entry.value() == lastOffset - baseOffset;
+    }
+
+    /// Whether one flipped bit makes the difference between the last entry and its batch. It may be in either, so
+    /// both stay for a reader's check to find.
+    private boolean isOneBitOff(BatchHeader header) {
+        long span = header.lastOffset() - header.baseOffset();
+        return Long.bitCount(header.baseOffset() ^ (baseOffset + offsetIndex.lastKey() - span)) == 1
+                || Long.bitCount((header.lastOffset() - baseOffset) ^ offsetIndex.lastKey()) == 1;
+    }
+
+    /// Whether the batches before that position end where the offset begins, and so vouch for it.
+    private boolean followsOn(int position, long offset) throws IOException {
+        var header = new BatchHeader(file, ByteBuffer.allocate(LOOKUP_CHUNK));
+        long next = baseOffset;
+        int at = 0;
+        while (at < position && header.moveTo(at, size)) {
+            next = header.lastOffset() + 1;
+            at = header.nextPosition();
+        }
+        return at == position && next == offset;
+    }
+
+    private boolean readIndexes() throws IOException {
+        return offsetIndex.load(Math.max(size - 1, 0)) && timeIndex.load(Integer.MAX_VALUE);
+    }
+
+    /// What became of a batch that an index speaks of.
+    private enum Fit {
+        SAME,
+        /// The entry is damaged, or belongs to another segment.
+        OTHER,
+        /// The batch is damaged.
+        DAMAGED
+    }
+
+    /// Whether the batch that a time entry leads to has that timestamp. Whoever believed one that is wrong would delete
+    /// records too early or pass over some.
+    private Fit fitOf(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
         long offset = baseOffset + entry.value();
         var header = new BatchHeader(file, scratch);
         int position;
@@ -423,24 +501,41 @@ public final class LogSegment {
         }
         while (header.moveTo(position, size)) {
             if (header.lastOffset() >= offset) {
-                return header.baseOffset() <= offset && header.maxTimestamp() == entry.key();
+                if (header.baseOffset() <= offset && header.maxTimestamp() == entry.key()) {
+                    return Fit.SAME;
+                }
+                return isCrcValid(header) ? Fit.OTHER : Fit.DAMAGED;
             }
             position = header.nextPosition();
         }
-        return false;
+        return position == size ? Fit.OTHER : Fit.DAMAGED;
     }
 
-    private void rebuildIndexes(ByteBuffer scratch) throws IOException {
+    private boolean isCrcValid(BatchHeader header) throws IOException {
+        var batch = ByteBuffer.allocate(header.sizeInBytes());
+        return file.read(batch, header.position()) == batch.capacity()
+                && RecordBatch.at(batch.flip()).isCrcValid();
+    }
+
+    /// @return whether that came to the end of the segment, with offsets that follow on each other
+    private boolean rebuildIndexes(ByteBuffer scratch) throws IOException {
         clearIndexes();
         var header = new BatchHeader(file, scratch);
         int position = 0;
-        while (header.moveTo(position, size)) {
-            index(header.lastOffset(), header.maxTimestamp(), position, header.sizeInBytes(), DEFAULT_INTERVAL);
+        long next = baseOffset;
+        while (header.moveTo(position, size) && header.baseOffset() >= next && canHold(header.lastOffset())) {
+            index(
+                    header.baseOffset(),
+                    header.lastOffset(),
+                    header.maxTimestamp(),
+                    position,
+                    header.sizeInBytes(),
+                    DEFAULT_INTERVAL);
             position = header.nextPosition();
+            next = header.lastOffset() + 1;
         }
         appendTimeEntry();
-        offsetIndex.write();
-        timeIndex.write();
+        return position == size;
     }
 
     /// Empties the indexes before [#index] is called for every batch again.
@@ -457,6 +552,7 @@ public final class LogSegment {
         firstBatchTimestamp = -1;
         bytesSinceIndexEntry = 0;
         lastBatchPosition = -1;
+        nextOffset = baseOffset;
     }
 
     /// Forgets the aborted transactions, which will be added again.
@@ -478,8 +574,10 @@ public final class LogSegment {
         int position = timeIndex.count() == 0 ? 0 : indexed;
         bytesSinceIndexEntry = 0;
         lastBatchPosition = -1;
+        nextOffset = baseOffset;
         while (header.moveTo(position, end)) {
             lastBatchPosition = position;
+            nextOffset = header.lastOffset() + 1;
             if (header.maxTimestamp() > maxTimestamp) {
                 maxTimestamp = header.maxTimestamp();
                 offsetOfMaxTimestamp = header.lastOffset();
@@ -526,9 +624,13 @@ public final class LogSegment {
     /// @param end up to where the file may be read
     /// @return -1 if there is none, or damage is in the way
     public int positionOf(long offset, int end, ByteBuffer scratch) throws IOException {
+        return positionOf(offset, end, headers(scratch));
+    }
+
+    /// The same for who goes on to look at that batch: the header stands there afterwards.
+    public int positionOf(long offset, int end, BatchHeader header) throws IOException {
         ensureIndexes();
         int from = offset < baseOffset ? 0 : offsetIndex.floor(offset - baseOffset, 0);
-        var header = new BatchHeader(file, scratch);
         int position = from;
         if (from > 0
                 && (!header.moveTo(from, end) || header.baseOffset() > offset || header.baseOffset() < baseOffset)) {
@@ -543,6 +645,11 @@ public final class LogSegment {
             position = header.nextPosition();
         }
         return -1;
+    }
+
+    /// For looking at batches of this segment.
+    public BatchHeader headers(ByteBuffer scratch) {
+        return new BatchHeader(file, scratch);
     }
 
     /// Where the segment's batches end, found from what the index knows of the last ones; -1 if the
@@ -591,20 +698,30 @@ public final class LogSegment {
         return entry(offsetIndex.firstEntryWithValueAbove(position));
     }
 
+    /// What the offset index says of single batches. For one thread that goes through a segment forwards.
+    public final class Entries {
+        private final SparseIndex.ByValue byPosition = offsetIndex.byValue();
+
+        private Entries() {}
+
+        /// The entry that leads to this very position, null if there is none.
+        public @Nullable IndexEntry at(int position) throws IOException {
+            return entry(byPosition.find(position));
+        }
+
+        /// The entry behind the one found last, null if there is none.
+        public @Nullable IndexEntry next() throws IOException {
+            return entry(byPosition.next());
+        }
+    }
+
+    public Entries entries() throws IOException {
+        ensureIndexes();
+        return new Entries();
+    }
+
     private @Nullable IndexEntry entry(SparseIndex.@Nullable Entry entry) {
         return entry == null ? null : new IndexEntry(entry.value(), baseOffset + entry.key());
-    }
-
-    /// The size of the batch that begins at `position`, 0 if none does.
-    public int batchSizeAt(int position, int end, ByteBuffer scratch) throws IOException {
-        var header = new BatchHeader(file, scratch);
-        return header.moveTo(position, end) ? header.sizeInBytes() : 0;
-    }
-
-    /// The offset that the batch at `position` says it begins with.
-    public long baseOffsetAt(int position, ByteBuffer scratch) throws IOException {
-        var header = new BatchHeader(file, scratch);
-        return header.moveTo(position, size) ? header.baseOffset() : -1;
     }
 
     /// The greatest timestamp of any batch, -1 if there is none.
@@ -621,7 +738,9 @@ public final class LogSegment {
         long peeked = peekedMaxTimestamp;
         if (peeked == NOT_PEEKED) {
             var last = timeIndex.peekLast();
-            peeked = last != null && isTimeOf(last, ByteBuffer.allocate(LOOKUP_CHUNK)) ? last.key() : maxTimestamp();
+            peeked = last != null && fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
+                    ? last.key()
+                    : maxTimestamp();
             peekedMaxTimestamp = peeked;
         }
         return peeked;
@@ -637,7 +756,7 @@ public final class LogSegment {
     public long offsetBelowTimestamp(long timestamp) throws IOException {
         ensureIndexes();
         var entry = timeIndex.floorEntry(timestamp);
-        return entry != null && isTimeOf(entry, ByteBuffer.allocate(LOOKUP_CHUNK))
+        return entry != null && fitOf(entry, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
                 ? baseOffset + entry.value()
                 : baseOffset;
     }
@@ -651,6 +770,30 @@ public final class LogSegment {
     /// When the file of records was written to last.
     public long lastModifiedMs() throws IOException {
         return storage.lastModifiedMs(path());
+    }
+
+    /// For who goes through all batches.
+    public IndexCheck checkIndexes() throws IOException {
+        ensureIndexes();
+        return new IndexCheck(this, offsetIndex, timeIndex);
+    }
+
+    Path indexPath(String kind) {
+        return SegmentFiles.path(directory, baseOffset, kind + suffix);
+    }
+
+    /// A file that was removed or changed behind the back of this process, which goes on with what it has open.
+    @Nullable
+    String missingOrChangedFile() throws IOException {
+        if (!storage.exists(path()) || storage.size(path()) < size) {
+            return "'" + path() + "' is missing or was cut";
+        }
+        for (var index : List.of(offsetIndex, timeIndex)) {
+            if (!index.isThere()) {
+                return "'" + index.path() + "' is missing or was cut";
+            }
+        }
+        return transactionIndex.isUnchanged() ? null : "'" + transactionIndex.path() + "' has changed";
     }
 
     /// Whether the transaction index is missing or sound.

@@ -1,5 +1,6 @@
 package io.moldau.log.segment;
 
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -346,6 +347,114 @@ final class SparseIndex {
         if (written == count) {
             entries = new Entries(count, new long[0], new int[0]);
         }
+    }
+
+    /// Finds entries by their value, one behind the other mostly. For one thread, while others append.
+    final class ByValue {
+        private static final int BLOCK = 256;
+
+        private Entry[] block = {};
+        /// No entry that is not in the block lies between the first value and this.
+        private int knownUpTo = -1;
+
+        private int at;
+
+        /// The entry with that value, null if there is none.
+        @Nullable
+        Entry find(int value) throws IOException {
+            if (value > knownUpTo || block.length > 0 && value < block[0].value()) {
+                load(value);
+            }
+            if (at == block.length || block[at].value() > value) {
+                at = 0;
+            }
+            while (at < block.length && block[at].value() < value) {
+                at++;
+            }
+            return at < block.length && block[at].value() == value ? block[at] : null;
+        }
+
+        /// The entry behind the one that was found last, null if there is none.
+        @Nullable
+        Entry next() throws IOException {
+            return firstEntryWithValueAbove(block[at].value());
+        }
+
+        private void load(int value) throws IOException {
+            var current = entries;
+            int n = Math.min(count, current.onDisk + current.keys.length);
+            int low = 0;
+            int high = n;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (valueAt(current, middle) < value) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            int size = Math.min(BLOCK, n - low);
+            block = new Entry[size];
+            at = 0;
+            int fromFile = Math.clamp(current.onDisk - low, 0, size);
+            var bytes = ByteBuffer.allocate(fromFile * entryBytes);
+            if (fromFile > 0) {
+                openFile().read(bytes, (long) low * entryBytes);
+            }
+            for (int i = 0; i < size; i++) {
+                block[i] = i < fromFile
+                        ? new Entry(readKey(bytes, i * entryBytes), bytes.getInt(i * entryBytes + keyBytes))
+                        : new Entry(keyAt(current, low + i), valueAt(current, low + i));
+            }
+            knownUpTo = size < BLOCK ? Integer.MAX_VALUE : block[size - 1].value();
+        }
+    }
+
+    ByValue byValue() {
+        return new ByValue();
+    }
+
+    /// What stands in the file, one entry after the other. For one thread, while others append.
+    final class Cursor {
+        private final int end = written;
+        private final ByteBuffer block =
+                ByteBuffer.allocate(READ_BLOCK / entryBytes * entryBytes).limit(0);
+        private int next;
+
+        /// The next entry, null behind the last.
+        ///
+        /// @throws CorruptLogException if the file is shorter than it was
+        @Nullable
+        Entry next() throws IOException {
+            if (next == end) {
+                return null;
+            }
+            if (!block.hasRemaining()) {
+                block.clear().limit((int) Math.min(block.capacity(), (long) (end - next) * entryBytes));
+                openFile().read(block, (long) next * entryBytes);
+                if (block.hasRemaining()) {
+                    throw new CorruptLogException("'" + path + "' had " + end + " entries and has fewer");
+                }
+                block.flip();
+            }
+            var entry = new Entry(readKey(block, block.position()), block.getInt(block.position() + keyBytes));
+            block.position(block.position() + entryBytes);
+            next++;
+            return entry;
+        }
+    }
+
+    Cursor cursor() {
+        return new Cursor();
+    }
+
+    /// Whether the file still has its name, and all that was written to it.
+    boolean isThere() throws IOException {
+        return !hasFile() || storage.exists(path) && storage.size(path) >= (long) written * entryBytes;
+    }
+
+    private synchronized boolean hasFile() {
+        return file != null;
     }
 
     /// Keeps to the file that has the name now.

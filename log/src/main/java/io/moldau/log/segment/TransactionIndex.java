@@ -47,9 +47,8 @@ public final class TransactionIndex {
     /// @param below only entries whose marker lies below this offset count
     /// @throws CorruptLogException if the file is damaged
     public long digest(long below) throws IOException {
-        var loaded = entries;
         long sum = 0;
-        for (var entry : loaded == null ? load() : loaded) {
+        for (var entry : entries()) {
             if (entry.lastOffset() < below) {
                 sum += entry.digest();
             }
@@ -72,6 +71,17 @@ public final class TransactionIndex {
             entries = loaded;
         }
         return loaded;
+    }
+
+    /// Whether the file says what it said when it was read, or what was written to it since. What is served comes from
+    /// memory; a start would read the file.
+    boolean isUnchanged() throws IOException {
+        var known = entries();
+        try {
+            return load().equals(known) || entries != known;
+        } catch (CorruptLogException e) {
+            return entries != known;
+        }
     }
 
     private List<Entry> load() throws IOException {
@@ -106,8 +116,7 @@ public final class TransactionIndex {
     /// Whether the file is missing or sound, and speaks only of this segment.
     boolean isSound(long baseOffset, long endOffset) throws IOException {
         try {
-            var loaded = entries;
-            for (var entry : loaded == null ? load() : loaded) {
+            for (var entry : entries()) {
                 if (entry.lastOffset() < baseOffset || entry.lastOffset() >= endOffset) {
                     return false;
                 }

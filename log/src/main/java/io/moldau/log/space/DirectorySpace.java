@@ -10,6 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// How much room one log directory has, and what is done about it. Thread-safe; [#refusal] is one volatile read as
 /// long as there is enough.
@@ -27,6 +28,7 @@ public final class DirectorySpace {
     /// What is known of a directory's room.
     ///
     /// @param usableBytes free, with the reserve if that was given up; -1 if nobody has looked
+    /// @param reserveHeld whether it is there; false also if only its last part is
     /// @param overBudget topics that have more than their budget on this broker
     public record State(
             SpaceLevel level, long usableBytes, long totalBytes, boolean reserveHeld, Set<String> overBudget) {
@@ -50,6 +52,7 @@ public final class DirectorySpace {
     private final LogStorage storage;
     private final Path path;
     private final SpaceReserve reserve;
+    private final boolean holdsRecords;
 
     /// Written under this object's lock.
     private volatile State state = UNKNOWN;
@@ -60,10 +63,31 @@ public final class DirectorySpace {
     private boolean ranOut;
     private long fullUntilMs = Long.MIN_VALUE;
 
+    /// Of a log directory.
     public DirectorySpace(LogStorage storage, Path path) {
+        this(storage, path, true);
+    }
+
+    private DirectorySpace(LogStorage storage, Path path, boolean holdsRecords) {
         this.storage = storage;
         this.path = path;
         this.reserve = new SpaceReserve(storage, path);
+        this.holdsRecords = holdsRecords;
+    }
+
+    /// Of a directory that has the metadata log and no partitions.
+    public static DirectorySpace ofMetadata(LogStorage storage, Path path) {
+        return new DirectorySpace(storage, path, false);
+    }
+
+    /// Before somebody starts who cannot ask for room later: what is held back is for what the node itself must write,
+    /// so it is given up where no more than that is free.
+    public static void makeRoomToStart(LogStorage storage, Path path) throws IOException {
+        var reserve = new SpaceReserve(storage, path);
+        long held = reserve.heldBytes();
+        if (held > 0 && storage.usableBytes(path) < held) {
+            reserve.giveUp();
+        }
     }
 
     public Path path() {
@@ -72,6 +96,11 @@ public final class DirectorySpace {
 
     public State state() {
         return state;
+    }
+
+    /// Whether partitions are here; metadata alone otherwise.
+    public boolean holdsRecords() {
+        return holdsRecords;
     }
 
     public SpaceLevel level() {
@@ -100,10 +129,32 @@ public final class DirectorySpace {
                 + "return by themselves.";
     }
 
+    /// What is wrong for those who use the node, and what to do about it; null if nothing is.
+    public @Nullable String trouble() {
+        State now = state;
+        if (!holdsRecords) {
+            return now.level() == SpaceLevel.FULL ? metadataFull(now) : null;
+        }
+        return switch (now.level()) {
+            case AMPLE -> null;
+            case SHORT ->
+                now.overBudget().isEmpty()
+                        ? null
+                        : "Log directory '" + path + "' is short of space (" + mib(now.usableBytes())
+                                + " free): topics over their moldau.storage.budget.bytes take no records of clients.";
+            case FULL -> full(now);
+        };
+    }
+
+    private String metadataFull(State now) {
+        return "The disk of the metadata log in '" + path + "' is full (" + mib(now.usableBytes())
+                + " free): this controller ends when its log cannot grow any more. Make room there.";
+    }
+
     private String full(State now) {
         return "Log directory '" + path + "' is full (" + mib(now.usableBytes())
-                + " free). Delete records, lower the retention of its topics, or make room on the disk; writes "
-                + "return by themselves.";
+                + " free): it takes no records of clients. Delete records, lower the retention of its topics, or make"
+                + " room on the disk; writes return by themselves.";
     }
 
     private static String mib(long bytes) {
@@ -113,7 +164,7 @@ public final class DirectorySpace {
     // ---- when the disk says that it is full
 
     /// Runs a step that the node cannot do without and that can be done again. If the disk is full, the reserve is
-    /// given up and the step is tried once more.
+    /// given up and the step is tried once more; the last part of it only if nothing else helps.
     public <T> T withRoom(Step<T> step) throws IOException {
         try {
             return step.run();
@@ -122,6 +173,14 @@ public final class DirectorySpace {
                 throw e;
             }
             ranOut(e);
+        }
+        try {
+            return step.run();
+        } catch (IOException e) {
+            if (!DiskException.isFull(e)) {
+                throw e;
+            }
+            giveUpReserve();
             return step.run();
         }
     }
@@ -140,15 +199,23 @@ public final class DirectorySpace {
                         path,
                         cause.getMessage());
             }
-            giveUpReserve();
+            makeRoom();
             now = state.with(SpaceLevel.FULL);
             state = now;
         }
         return new ApiException(Errors.KAFKA_STORAGE_ERROR, full(now) + " (" + cause.getMessage() + ")");
     }
 
-    /// Leaves the reserved room to whoever writes next.
-    public synchronized void giveUpReserve() {
+    /// Leaves most of the reserved room to whoever writes next.
+    public synchronized void makeRoom() {
+        try {
+            reserve.giveUpMost();
+        } catch (IOException e) {
+            LOG.warn("The reserved space could not be given up path={}", path, e);
+        }
+    }
+
+    private synchronized void giveUpReserve() {
         try {
             reserve.giveUp();
         } catch (IOException e) {
@@ -183,17 +250,22 @@ public final class DirectorySpace {
         long lacking = Math.max(0, marks.reserveBytes() - held);
         SpaceLevel level =
                 nowMs < fullUntilMs ? SpaceLevel.FULL : marks.next(before.level(), Math.max(0, usable - lacking));
-        if (held > 0 && usable < marks.fullBytes() / 4) {
+        if (usable < marks.fullBytes() / 4 && reserve.hasMore()) {
             // Somebody else fills the disk. Better now than when the metadata log is told that there is no space.
-            reserve.giveUp();
-            held = 0;
+            reserve.giveUpMost();
+            held = reserve.heldBytes();
         } else if (level == SpaceLevel.AMPLE && held != marks.reserveBytes()) {
             held = hold(marks.reserveBytes());
+            if (held == 0 && before.level() == SpaceLevel.FULL) {
+                // The disk says that there is room and takes nothing: a quota, or no more inodes.
+                level = SpaceLevel.FULL;
+                fullUntilMs = nowMs + FULL_MS;
+            }
         }
         if (level != before.level()) {
             tell(before.level(), level, usable, total);
         }
-        State now = new State(level, usable, total, held > 0, before.overBudget());
+        State now = new State(level, usable, total, held > 0 && reserve.hasMore(), before.overBudget());
         state = now;
         return now;
     }
@@ -203,13 +275,23 @@ public final class DirectorySpace {
             reserve.hold(bytes);
             return bytes;
         } catch (IOException e) {
-            LOG.warn("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
+            LOG.atLevel(state.level() == SpaceLevel.FULL ? Level.DEBUG : Level.WARN)
+                    .log("No space could be reserved path={} cause=\"{}\"", path, e.getMessage());
             reserve.giveUp();
             return 0;
         }
     }
 
     private void tell(SpaceLevel before, SpaceLevel now, long usable, long total) {
+        if (!holdsRecords && now != SpaceLevel.AMPLE) {
+            LOG.warn(
+                    "Space for the metadata log is short, make room before it cannot grow any more path={} usable={}"
+                            + " total={}",
+                    path,
+                    usable,
+                    total);
+            return;
+        }
         switch (now) {
             case AMPLE -> LOG.info("There is enough space again path={} usable={} total={}", path, usable, total);
             case SHORT ->

@@ -6,30 +6,50 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/// Room kept ahead on a volume, as a file that can be deleted when there is no other. Kafka ignores it. Not
+/// Room kept ahead on a volume, as files that can be deleted when there is no other. Kafka ignores them. Not
 /// thread-safe.
+///
+/// The last quarter is a file of its own: whatever is given up while the disk fills, somebody else may take, and a node
+/// that starts again there needs some room as well.
 final class SpaceReserve {
 
     static final String FILE_NAME = ".moldau-reserve";
+    static final String LAST_FILE_NAME = ".moldau-reserve-last";
     private static final int CHUNK = 256 << 10;
 
     private final LogStorage storage;
-    private final Path path;
+    private final Path most;
+    private final Path last;
 
     SpaceReserve(LogStorage storage, Path directory) {
         this.storage = storage;
-        this.path = directory.resolve(FILE_NAME);
+        this.most = directory.resolve(FILE_NAME);
+        this.last = directory.resolve(LAST_FILE_NAME);
     }
 
     /// What is held now.
     long heldBytes() throws IOException {
+        return size(most) + size(last);
+    }
+
+    /// Whether there is more than the last part.
+    boolean hasMore() throws IOException {
+        return storage.exists(most);
+    }
+
+    private long size(Path path) throws IOException {
         return storage.exists(path) ? storage.size(path) : 0;
     }
 
-    /// Brings the file to this size.
+    /// Brings the files to this size together.
     void hold(long bytes) throws IOException {
+        hold(last, bytes / 4);
+        hold(most, bytes - bytes / 4);
+    }
+
+    private void hold(Path path, long bytes) throws IOException {
         if (bytes == 0) {
-            giveUp();
+            storage.delete(path);
             return;
         }
         try (var file = storage.open(path, LogStorage.Access.CREATE)) {
@@ -49,7 +69,13 @@ final class SpaceReserve {
         }
     }
 
+    /// All but the last part.
+    void giveUpMost() throws IOException {
+        storage.delete(most);
+    }
+
     void giveUp() throws IOException {
-        storage.delete(path);
+        storage.delete(most);
+        storage.delete(last);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.log.storage;
 
+import io.moldau.common.FullDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -17,18 +18,12 @@ public final class DiskException extends IOException {
         super("'" + file + "': " + doing + " failed: " + reason(cause), cause);
         this.file = file;
         // After a failed force nobody knows what is on the disk, whatever the reason.
-        this.outOfSpace = !doing.endsWith("sync") && isOutOfSpace(cause);
+        this.outOfSpace = !doing.endsWith("sync") && FullDisk.says(cause);
     }
 
     private static String reason(IOException cause) {
         var message = cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;
-    }
-
-    // Java has no type for it, only the text that the operating system's error stands for.
-    private static boolean isOutOfSpace(IOException cause) {
-        var reason = reason(cause);
-        return reason.contains("No space left on device") || reason.contains("Disk quota exceeded");
     }
 
     public Path file() {
@@ -46,7 +41,7 @@ public final class DiskException extends IOException {
             if (at instanceof DiskException disk) {
                 return disk.outOfSpace();
             }
-            if (at instanceof IOException io && isOutOfSpace(io)) {
+            if (at instanceof IOException io && FullDisk.says(io)) {
                 return true;
             }
         }

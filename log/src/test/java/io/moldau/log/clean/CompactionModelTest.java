@@ -11,6 +11,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A compacted log beside the list of everything that was written to it: whatever happens, a reader of committed
 /// records builds the same map from the log as from all writes.
+@StagesFaults
 class CompactionModelTest {
 
     private static final Path DIRECTORY = Path.of("/data");

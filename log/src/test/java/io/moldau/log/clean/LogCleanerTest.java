@@ -14,6 +14,7 @@ import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@StagesFaults
 class LogCleanerTest {
 
     private static final Path DIRECTORY = Path.of("/data");

@@ -22,6 +22,7 @@ import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.Record;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /// Moves between log directories: that what was written is there afterwards, and once, whatever
 /// happens on the way.
+@StagesFaults
 class LogDirMovesTest {
 
     private static final Path FIRST = Path.of("/first");

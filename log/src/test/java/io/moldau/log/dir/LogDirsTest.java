@@ -17,6 +17,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@StagesFaults
 class LogDirsTest {
 
     private static final Path FIRST = Path.of("/first");

@@ -14,6 +14,7 @@ import io.moldau.log.storage.HeldStorage;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// What can be used while logs are made sound after a crash, and in which order they are.
 @Timeout(30)
+@StagesFaults
 class LogRecoveryTest {
 
     private static final Path DATA = Path.of("/data");

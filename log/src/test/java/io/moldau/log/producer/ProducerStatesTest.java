@@ -152,7 +152,7 @@ class ProducerStatesTest {
                 for (int i = 0; i < sent.size(); i++) {
                     index = sent.get(i)[0] == sequence && sent.get(i)[1] == count ? i : index;
                 }
-                if (index >= sent.size() - 5) {
+                if (index >= sent.size() - ProducerEntry.BATCHES_KEPT) {
                     int first = sent.get(index)[2];
                     assertThat(check).isEqualTo(new SequenceCheck.Duplicate(first, first + count - 1, 1000));
                 } else {

@@ -16,9 +16,11 @@ import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+@StagesFaults
 class CrashRecoveryTest {
 
     private static final Path DIRECTORY = Path.of("/data");
@@ -33,6 +36,8 @@ class CrashRecoveryTest {
 
     private final MockTime time = new MockTime();
     private SimulatedStorage storage = new SimulatedStorage(time, new Random(5));
+
+    private static final Path OWNER = DIRECTORY.resolve("topic-0/partition.metadata");
 
     @Test
     void cutsATornLastBatchAtEveryByte() throws Exception {
@@ -123,6 +128,21 @@ class CrashRecoveryTest {
 
         assertThat(fixture.reopen().view().logEndOffset()).isEqualTo(3);
         assertThat(LogFixture.records(fixture.log())).hasSize(3);
+    }
+
+    @Test
+    void aFlushedLogKnowsWhoseItIs() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(3));
+        fixture.log().flushRecords();
+        storage.cutPower(Unforced.LOST);
+        assertThat(new String(storage.readAll(OWNER), StandardCharsets.UTF_8)).contains("topic_id: ");
+
+        // What is written again at a start is not lost again.
+        storage.delete(OWNER);
+        fixture.reopen().view();
+        storage.cutPower(Unforced.LOST);
+        assertThat(new String(storage.readAll(OWNER), StandardCharsets.UTF_8)).contains("topic_id: ");
     }
 
     /// A new segment's name counts, and so does the file of leader epochs that was replaced: whoever

@@ -6,6 +6,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -23,7 +25,10 @@ import org.junit.jupiter.api.TestInstance;
 /// that, or refuses the partition with a message that names the file. Ten thousand flips:
 /// `-Dmoldau.seeds=10000`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StagesFaults
 class DamagedFilesTest {
+
+    private static final List<String> INDEXES = List.of(".index", ".timeindex", ".txnindex");
 
     /// What kind of file a name is; two of a kind can be mistaken for each other.
     private static String kind(String name) {
@@ -39,6 +44,9 @@ class DamagedFilesTest {
 
     private final List<Node> nodes = new ArrayList<>();
     private final Map<SampleLogs.Ending, SampleLogs> others = new TreeMap<>();
+    private final Map<String, Integer> flips = new TreeMap<>();
+    private int indexFlips;
+    private int indexRefusals;
 
     @BeforeAll
     void write() throws IOException {
@@ -69,6 +77,13 @@ class DamagedFilesTest {
                         "moldau-log-journal");
     }
 
+    @AfterAll
+    void tell() {
+        System.out.println("FLIPPED BITS in indexes: " + indexFlips + ", partitions refused: " + indexRefusals);
+        assertThat(indexRefusals).isLessThanOrEqualTo(1 + indexFlips / 100);
+        System.out.println("FLIPPED BITS by kind of file and outcome: " + flips);
+    }
+
     @Test
     void undamagedTheyAreAllThere() throws IOException {
         for (var node : nodes) {
@@ -92,7 +107,36 @@ class DamagedFilesTest {
         }
         long bit = random.nextLong(storage.size(path) * 8);
         storage.flipBit(path, bit);
-        check(node, storage, name, "bit " + bit + " (byte " + bit / 8 + ") of " + name + ", " + node.ending());
+        boolean served =
+                check(node, storage, name, "bit " + bit + " (byte " + bit / 8 + ") of " + name + ", " + node.ending());
+        flips.merge(kind(name) + (served ? " all served" : " partition refused"), 1, Integer::sum);
+    }
+
+    /// What an index says is in the log as well, so none is a reason to refuse a partition. There is
+    /// a rare exception in compacted logs: where nothing but the offset index vouches for a batch's
+    /// offset, nobody can tell which of the two is wrong.
+    @Seeds(count = 300)
+    void aFlippedBitInAnIndex(long seed) throws IOException {
+        var random = new Random(seed);
+        var node = nodes.get(random.nextInt(nodes.size()));
+        var names = Objects.requireNonNull(node.byKind().get(INDEXES.get(random.nextInt(INDEXES.size()))));
+        var name = names.get(random.nextInt(names.size()));
+        var storage = node.logs().storage().copy();
+        var path = SampleLogs.DIRECTORY.resolve(name);
+        if (storage.size(path) == 0) {
+            return;
+        }
+        long bit = random.nextLong(storage.size(path) * 8);
+        storage.flipBit(path, bit);
+        var fault = "bit " + bit + " (byte " + bit / 8 + ") of " + name + ", " + node.ending();
+        var outcome = node.logs().start(storage, false);
+        assertThat(outcome.wrong()).as(fault).isEmpty();
+        indexFlips++;
+        outcome.refused().forEach((partition, refusal) -> {
+            indexRefusals++;
+            assertThat(name).as(fault).startsWith("compacted-").endsWith(".index");
+            assertThat(refusal.getMessage()).as(fault).contains("the offset index has another one for it");
+        });
     }
 
     @Test
@@ -192,7 +236,8 @@ class DamagedFilesTest {
         return node.byKind().values().stream().flatMap(List::stream).toList();
     }
 
-    private static void check(Node node, SimulatedStorage storage, String name, String fault) throws IOException {
+    /// @return whether no partition was refused
+    private static boolean check(Node node, SimulatedStorage storage, String name, String fault) throws IOException {
         boolean noNotes = name.startsWith("moldau-log-") && !fault.startsWith("bit");
         var outcome = node.logs().start(storage, noNotes);
         outcome.refused().forEach((partition, refusal) -> {
@@ -210,5 +255,6 @@ class DamagedFilesTest {
                     .toList();
             assertThat(names.size()).as(fault).isLessThanOrEqualTo(2);
         }
+        return outcome.refused().isEmpty();
     }
 }

@@ -31,6 +31,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.common.RequestLocal;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
@@ -275,10 +276,24 @@ class ProducerRulesParityTest {
             } catch (ApiException refused) {
                 told = Errors.forException(refused).name();
             }
-            same(outcome, told);
+            if (outcome instanceof AppendOutcome.Duplicate it
+                    && isForgottenByTheirs(header.producerId(), it.lastOffset())) {
+                assertThat(told).isIn("OUT_OF_ORDER_SEQUENCE_NUMBER", "INVALID_TXN_STATE");
+                count("known for longer");
+            } else {
+                same(outcome, told);
+            }
             if (outcome instanceof AppendOutcome.Appended) {
                 noteSequence(header);
             }
+        }
+
+        /// The reference knows a producer's last five batches again, ours ten.
+        private boolean isForgottenByTheirs(long producerId, long lastOffset) {
+            var entry = theirs.producerStateManager().activeProducers().get(producerId);
+            return entry != null
+                    && entry.batchMetadata().size() == ProducerStateEntry.NUM_BATCHES_TO_RETAIN
+                    && entry.batchMetadata().stream().allMatch(it -> it.lastOffset() > lastOffset);
         }
 
         // ---- markers

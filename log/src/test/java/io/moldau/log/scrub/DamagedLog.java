@@ -9,16 +9,23 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.LogSlice;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
+import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.clean.CleanerConfig;
+import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
+import io.moldau.wire.record.RecordCursor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -58,6 +65,32 @@ final class DamagedLog {
         for (int i = 0; i < batches; i++) {
             damaged.append(random.nextInt(5) + 1);
         }
+        return damaged;
+    }
+
+    /// With holes between batches, as compaction leaves them.
+    static DamagedLog compacted(Random random) {
+        var damaged = new DamagedLog(
+                random,
+                LogConfig.DEFAULTS.toBuilder()
+                        .compact(true)
+                        .delete(false)
+                        .minCleanableDirtyRatio(0.01)
+                        .fileDeleteDelayMs(0));
+        int batches = 150 + random.nextInt(60);
+        for (int i = 0; i < batches; i++) {
+            damaged.append(random.nextInt(5) + 1);
+        }
+        var cleaner = damaged.fixture.dirs().cleaner();
+        assertThat(cleaner.cleanNext(new CleanerConfig(1 << 20, 0.9, 32 << 10), CleaningPace.UNBOUNDED))
+                .isTrue();
+        damaged.log().deleteDoomedFiles(damaged.time.milliseconds());
+        damaged.written.clear();
+        var all = LogFixture.bytes(damaged.log(), 0, damaged.log().logEndOffset());
+        for (RecordBatch batch : RecordBatches.toList(all)) {
+            damaged.written.put(batch.baseOffset(), batch.slice());
+        }
+        assertThat(damaged.written).hasSizeLessThan(batches);
         return damaged;
     }
 
@@ -114,6 +147,55 @@ final class DamagedLog {
         }
     }
 
+    /// Damages one of the files beside the records: a bit, its end, or all of it.
+    String damageIndex() {
+        try {
+            var files = storage.files(PARTITION).entrySet().stream()
+                    .filter(file -> file.getKey().endsWith("index"))
+                    .filter(file -> file.getValue().length > 0)
+                    .toList();
+            var file = files.get(random.nextInt(files.size()));
+            var path = PARTITION.resolve(file.getKey());
+            int size = file.getValue().length;
+            switch (random.nextInt(4)) {
+                case 0 -> {
+                    storage.delete(path);
+                    return file.getKey() + " missing";
+                }
+                case 1 -> {
+                    int left = random.nextInt(size);
+                    storage.overwrite(path, Arrays.copyOf(file.getValue(), left));
+                    return file.getKey() + " cut to " + left;
+                }
+                default -> {
+                    long bit = random.nextInt(size * 8);
+                    storage.flipBit(path, bit);
+                    return file.getKey() + ":" + bit / 8 + "." + bit % 8;
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// The first record of at least that age, as it was written; null if there is none.
+    @Nullable
+    TimestampAndOffset firstAtOrBehind(long timestamp) {
+        try (var cursor = new RecordCursor()) {
+            for (var bytes : written.values()) {
+                var batch = RecordBatch.at(bytes.duplicate());
+                cursor.open(batch, DecompressionLimits.DEFAULT);
+                while (cursor.next()) {
+                    if (cursor.timestamp() >= timestamp) {
+                        return new TimestampAndOffset(
+                                cursor.timestamp(), cursor.offset(), batch.partitionLeaderEpoch());
+                    }
+                }
+            }
+            return null;
+        }
+    }
+
     /// Reads from every batch on; base offsets of those that are refused. Whatever is served is what was written.
     TreeSet<Long> refused() {
         var refused = new TreeSet<Long>();
@@ -131,14 +213,13 @@ final class DamagedLog {
             return false;
         }
         var batches = new RecordBatches(bytes);
-        long next = offset;
+        var expected = written.tailMap(offset).values().iterator();
+        int count = 0;
         while (batches.tryNext() == RecordBatches.Step.BATCH) {
-            var batch = batches.batch();
-            assertThat(batch.baseOffset()).isEqualTo(next);
-            assertThat(batch.slice()).isEqualTo(written.get(batch.baseOffset()));
-            next = batch.nextOffset();
+            assertThat(batches.batch().slice()).isEqualTo(expected.next());
+            count++;
         }
-        assertThat(next).isGreaterThan(offset);
+        assertThat(count).isPositive();
         return true;
     }
 

@@ -2,9 +2,14 @@ package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
+import java.util.Objects;
 import java.util.Random;
 
+@StagesFaults
 class DamagedReadTest {
 
     private static final long LONG_AFTER_MS = 3 * 3_600_000L;
@@ -35,5 +40,45 @@ class DamagedReadTest {
         damaged.time.advanceMillis(LONG_AFTER_MS);
         damaged.flip();
         assertThat(damaged.refused()).isNotEmpty();
+    }
+
+    @Seeds(count = 60)
+    void noReaderOfACompactedLogGetsABatchThatWasChanged(long seed) {
+        var random = new Random(seed);
+        var damaged = DamagedLog.compacted(random);
+        damaged.restart().open();
+        String where = damaged.flip();
+        var refused = damaged.refused();
+        assertThat(refused).as(where).hasSizeBetween(1, 4);
+        assertThat(damaged.refused()).as(where).isEqualTo(refused);
+    }
+
+    @Seeds(count = 100)
+    void noLookUpByTimeGoesByABatchThatWasChanged(long seed) {
+        var random = new Random(seed);
+        var damaged = random.nextInt(4) == 0 ? DamagedLog.compacted(random) : DamagedLog.contiguous(random);
+        long end = damaged.log().logEndOffset();
+        long firstMs = Objects.requireNonNull(damaged.firstAtOrBehind(0)).timestamp();
+        long lastMs = damaged.time.milliseconds();
+        damaged.restart();
+        // Else a log whose end does not fit is refused as a whole.
+        boolean open = random.nextBoolean();
+        if (open) {
+            damaged.log().open();
+        }
+        String where = damaged.flip();
+        int refused = 0;
+        for (int i = 0; i < 30; i++) {
+            long timestamp = firstMs + random.nextLong(lastMs - firstMs + 2);
+            try {
+                assertThat(damaged.log().offsetForTimestamp(timestamp, end))
+                        .as("%s, %s", where, timestamp)
+                        .isEqualTo(damaged.firstAtOrBehind(timestamp));
+            } catch (ApiException e) {
+                assertThat(e.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+                refused++;
+            }
+        }
+        assertThat(!open || refused < 30).as(where).isTrue();
     }
 }

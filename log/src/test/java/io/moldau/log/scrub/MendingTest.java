@@ -8,9 +8,11 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import java.nio.ByteBuffer;
 import java.util.Random;
 
+@StagesFaults
 class MendingTest {
 
     private static final long WEEK_MS = 604_800_000L;
@@ -20,12 +22,9 @@ class MendingTest {
     /// Another replica, with all that was written.
     private static SoundRecords replica(DamagedLog damaged) {
         return (log, offset, upTo) -> {
-            var batch = damaged.written.get(offset);
-            return batch == null
-                    ? null
-                    : ByteBuffer.allocate(batch.remaining())
-                            .put(batch.duplicate())
-                            .flip();
+            var batch = damaged.written.ceilingEntry(offset);
+            var bytes = batch == null || batch.getKey() >= upTo ? ByteBuffer.allocate(0) : batch.getValue();
+            return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
         };
     }
 
@@ -53,6 +52,41 @@ class MendingTest {
         assertThat(damaged.fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
         assertThat(damaged.log().damages()).isEmpty();
         assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
+    }
+
+    @Seeds(count = 60)
+    void indexesAreMadeAgain(long seed) {
+        var random = new Random(seed);
+        var damaged = random.nextInt(3) == 0 ? DamagedLog.compacted(random) : DamagedLog.contiguous(random);
+        damaged.restart().open();
+        boolean loaded = random.nextBoolean();
+        if (loaded) {
+            assertThat(damaged.refused()).isEmpty();
+        }
+        var what = damaged.damageIndex();
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+        boolean written = what.startsWith(SegmentFiles.name(damaged.log().view().activeSegmentBaseOffset(), ""));
+        boolean flipped = what.contains("index:");
+        if (loaded && !flipped && !written) {
+            // Who loads an index looks at it. One with a flipped bit may still be true: an entry may speak of a later
+            // batch as well, and of one still to come.
+            assertThat(damaged.log().damages()).as(what).hasSize(1);
+        }
+        while (scrubber.mendNext(replica(damaged), pace)) {}
+        assertThat(damaged.log().damages()).as(what).isEmpty();
+        damaged.time.advanceMillis(WEEK_MS);
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+        assertThat(damaged.log().damages()).as(what).isEmpty();
+        damaged.restart().open();
+        assertThat(damaged.refused()).as(what).isEmpty();
+        long end = damaged.log().logEndOffset();
+        for (long ago = 0; ago < 90_000; ago += 9_000) {
+            long timestamp = damaged.time.milliseconds() - WEEK_MS - ago;
+            assertThat(damaged.log().offsetForTimestamp(timestamp, end))
+                    .as(what)
+                    .isEqualTo(damaged.firstAtOrBehind(timestamp));
+        }
     }
 
     @Seeds(count = 60)

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+@StagesFaults
 class SparseIndexTest {
 
     private static final Path FILE = Path.of("/data/index");

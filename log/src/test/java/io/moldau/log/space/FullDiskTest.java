@@ -17,6 +17,7 @@ import io.moldau.log.dir.LogDirState;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
+import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.Record;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// A disk that runs full and has space again, at every byte, with a model of what was acknowledged beside it.
+@StagesFaults
 class FullDiskTest {
 
     private static final Path DIRECTORY = Path.of("/data");
@@ -54,7 +56,7 @@ class FullDiskTest {
         assertThat(refused).contains("/data", "full", "topic-0");
         assertThat(space.refusal("topic")).contains("/data", "full", "retention");
         assertThat(space.timesFull()).isEqualTo(1);
-        assertThat(storage.usableBytes(DIRECTORY)).isGreaterThanOrEqualTo(4_000);
+        assertThat(storage.usableBytes(DIRECTORY)).isBetween(3_000L, 3_999L);
         // Not a client's, so it is written.
         assertThat(fixture.log().appendAsLeader(fixture.batch(5), 3, AppendOrigin.COORDINATOR, time.milliseconds()))
                 .isInstanceOf(AppendOutcome.Appended.class);
@@ -66,6 +68,60 @@ class FullDiskTest {
         assertThat(space.state().reserveHeld()).isTrue();
         assertThat(fixture.append(fixture.batch(5))).isInstanceOf(AppendOutcome.Appended.class);
         assertThat(fixture.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+    }
+
+    /// A quota, or no more inodes: what the disk says of its free space does not count until it takes something.
+    @Test
+    void aDirectoryThatTakesNothingStaysFullWhateverIsFree() {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        var space = fixture.log().space();
+        storage.capacity(1_000_000);
+        space.look(MARKS, 0);
+        fixture.append(fixture.batch(1));
+        storage.quota(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + 20);
+        assertThat(assertThatAppend(fixture)).contains("full");
+        space.makeRoom();
+        storage.quota(0);
+        for (int seconds = 1; seconds < 20; seconds++) {
+            assertThat(space.look(MARKS, seconds * 1_000L).level()).isEqualTo(SpaceLevel.FULL);
+        }
+        storage.quota(Long.MAX_VALUE);
+        assertThat(space.look(MARKS, 22_000).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(fixture.append(fixture.batch(5))).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    @Test
+    void whereOnlyMetadataIsNobodyIsRefusedAndTheTroubleHasAName() {
+        var storage = new SimulatedStorage(time, new Random(1));
+        storage.capacity(100_000);
+        var space = DirectorySpace.ofMetadata(storage, DIRECTORY);
+        assertThat(space.look(MARKS, 0).level()).isEqualTo(SpaceLevel.AMPLE);
+        assertThat(space.trouble()).isNull();
+        storage.capacity(1_000);
+        assertThat(space.look(MARKS, 1).level()).isEqualTo(SpaceLevel.FULL);
+        assertThat(space.trouble()).contains("/data", "metadata log", "Make room");
+    }
+
+    /// Somebody else takes what was given up while the node ran, and it is killed.
+    @Test
+    void theLastPartOfTheReserveIsForTheNextStart() {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        storage.capacity(100_000);
+        fixture.append(fixture.batch(1));
+        var space = fixture.log().space();
+        space.look(MARKS, 0);
+        for (int i = 0; i < 3; i++) {
+            storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY));
+            space.look(MARKS, i);
+        }
+        assertThat(storage.usableBytes(DIRECTORY)).isZero();
+        assertThat(assertThatAppend(fixture)).contains("full");
+        storage.killProcess();
+        fixture.reopen();
+        assertThat(fixture.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(LogFixture.records(fixture.log())).hasSize(1);
     }
 
     private static String assertThatAppend(LogFixture fixture) {

@@ -106,6 +106,7 @@ public final class SimulatedStorage implements LogStorage {
     private int boots;
     private int lives;
     private long capacity = Long.MAX_VALUE;
+    private long quota = Long.MAX_VALUE;
     private int forcesUntilFailure = -1;
     private int writesUntilFailure = -1;
     private int failedForces;
@@ -216,6 +217,11 @@ public final class SimulatedStorage implements LogStorage {
     /// How many bytes all files may have together.
     public synchronized void capacity(long bytes) {
         capacity = bytes;
+    }
+
+    /// No more than that may be written, though the disk has more and says so.
+    public synchronized void quota(long bytes) {
+        quota = bytes;
     }
 
     /// How often a file or directory was forced.
@@ -479,7 +485,7 @@ public final class SimulatedStorage implements LogStorage {
             synchronized (SimulatedStorage.this) {
                 checkAlive();
                 int count = (int) Math.clamp(node.size - position, 0, target.remaining());
-                target.put(node.bytes, (int) position, count);
+                target.put(node.bytes, (int) Math.min(position, node.size), count);
                 return count;
             }
         }
@@ -496,7 +502,8 @@ public final class SimulatedStorage implements LogStorage {
                     throw new DiskException(path, "write", new IOException("Input/output error"));
                 }
                 long grows = Math.max(0, position + data.length - node.size);
-                long free = capacity == Long.MAX_VALUE ? Long.MAX_VALUE : capacity - used(root);
+                long limit = Math.min(capacity, quota);
+                long free = limit == Long.MAX_VALUE ? Long.MAX_VALUE : limit - used(root);
                 if (grows > free) {
                     change(new Change((int) position, Arrays.copyOf(data, (int) Math.max(0, data.length - grows))));
                     throw new DiskException(path, "write", new IOException("No space left on device"));

@@ -37,8 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// committed, so a broker never has to take anything back.
 ///
 /// Entries come from memory, else from the log on disk; a broker that is further behind than the log reaches is
-/// pointed
-/// to a snapshot. Works on an event loop of its own, since it may read the disk.
+/// pointed to a snapshot. Works on an event loop of its own, since it may read the disk.
 public final class MetadataFetchService implements AutoCloseable {
 
     /// However much a broker asks for, it gets no more at once.

@@ -61,7 +61,7 @@ final class QuorumRequests {
     @Nullable
     CompletableFuture<Message> handle(ControllerContext context, Message request) {
         return switch (request) {
-            case DescribeQuorumRequestData data -> leading(() -> describe(data));
+            case DescribeQuorumRequestData data -> leading(() -> describe(data, context.apiVersion() >= 2));
             case AddRaftVoterRequestData data -> leading(() -> add(data, context));
             case RemoveRaftVoterRequestData data -> leading(() -> remove(data));
             case UpdateRaftVoterRequestData data -> leading(() -> update(data, context));
@@ -82,14 +82,15 @@ final class QuorumRequests {
 
     // ---- DescribeQuorum.
 
-    private CompletableFuture<Message> describe(DescribeQuorumRequestData request) {
+    /// @param withNodes from version 2 on an answer has nodes, and the directories of replicas
+    private CompletableFuture<Message> describe(DescribeQuorumRequestData request, boolean withNodes) {
         var topics = new ArrayList<DescribeQuorumResponseData.TopicData>();
         for (DescribeQuorumRequestData.TopicData topic : request.topics()) {
             var partitions = new ArrayList<DescribeQuorumResponseData.PartitionData>();
             for (DescribeQuorumRequestData.PartitionData partition : topic.partitions()) {
                 partitions.add(
                         topic.topicName().equals(TOPIC) && partition.partitionIndex() == 0
-                                ? description()
+                                ? description(withNodes)
                                 : new DescribeQuorumResponseData.PartitionData()
                                         .setPartitionIndex(partition.partitionIndex())
                                         .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
@@ -102,10 +103,10 @@ final class QuorumRequests {
         return CompletableFuture.completedFuture(new DescribeQuorumResponseData()
                 .setErrorMessage(null)
                 .setTopics(topics)
-                .setNodes(nodes()));
+                .setNodes(withNodes ? nodes() : List.of()));
     }
 
-    private DescribeQuorumResponseData.PartitionData description() {
+    private DescribeQuorumResponseData.PartitionData description(boolean withDirectories) {
         QuorumDescription description = quorum.describe();
         return new DescribeQuorumResponseData.PartitionData()
                 .setPartitionIndex(0)
@@ -113,11 +114,14 @@ final class QuorumRequests {
                 .setLeaderId(description.leaderId())
                 .setLeaderEpoch(description.epoch())
                 .setHighWatermark(description.highWatermark())
-                .setCurrentVoters(states(description.voters()))
-                .setObservers(states(fetches.followers().stream()
-                        // A node that is a voter and a broker fetches too.
-                        .filter(follower -> description.voters().stream().noneMatch(voter -> isOf(voter, follower)))
-                        .toList()));
+                .setCurrentVoters(states(description.voters(), withDirectories))
+                .setObservers(states(
+                        fetches.followers().stream()
+                                // A node that is a voter and a broker fetches too.
+                                .filter(follower ->
+                                        description.voters().stream().noneMatch(voter -> isOf(voter, follower)))
+                                .toList(),
+                        withDirectories));
     }
 
     /// Voters that configuration names have no directories there.
@@ -128,11 +132,12 @@ final class QuorumRequests {
                         || voter.directoryId().equals(follower.directoryId()));
     }
 
-    private static List<DescribeQuorumResponseData.ReplicaState> states(List<QuorumDescription.Replica> replicas) {
+    private static List<DescribeQuorumResponseData.ReplicaState> states(
+            List<QuorumDescription.Replica> replicas, boolean withDirectories) {
         return replicas.stream()
                 .map(replica -> new DescribeQuorumResponseData.ReplicaState()
                         .setReplicaId(replica.nodeId())
-                        .setReplicaDirectoryId(replica.directoryId())
+                        .setReplicaDirectoryId(withDirectories ? replica.directoryId() : Uuid.ZERO)
                         .setLogEndOffset(replica.logEndOffset())
                         .setLastFetchTimestamp(replica.lastFetchMs())
                         .setLastCaughtUpTimestamp(replica.lastCaughtUpMs()))

@@ -19,4 +19,15 @@ public interface ControllerMetrics {
     default void overloaded() {}
 
     default void brokerFenced(int brokerId) {}
+
+    /// Leaderships were moved away from log directories whose disk is full.
+    default void leadersLeftFullDirectories(int partitions) {}
+
+    /// Whether [#changed] is to be called.
+    default boolean hearsChanges() {
+        return false;
+    }
+
+    /// What a client asked to be changed is committed.
+    default void changed(MetadataChange change) {}
 }

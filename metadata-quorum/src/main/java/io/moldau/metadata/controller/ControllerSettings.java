@@ -1,6 +1,8 @@
 package io.moldau.metadata.controller;
 
 import io.moldau.metadata.image.FeaturesImage;
+import io.moldau.metadata.record.UserScramCredentialRecord;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param interBrokerListener the listener at which a broker's life is probed; its first one if it has none of that
 ///     name, or if this is null
 /// @param features the levels that a new cluster finalizes
+/// @param mutationQuota how far back quotas on changes look
+/// @param logins what it knows of logging in
 public record ControllerSettings(
         int defaultPartitions,
         int defaultReplicationFactor,
@@ -30,7 +34,65 @@ public record ControllerSettings(
         long maxIdleIntervalMs,
         LeaderBalance balance,
         @Nullable String interBrokerListener,
-        Map<String, Short> features) {
+        Map<String, Short> features,
+        MutationWindow mutationQuota,
+        Logins logins) {
+
+    /// @param tokens how long delegation tokens live
+    /// @param initialUsers credentials for SCRAM that a new cluster has from its first record on
+    public record Logins(TokenSettings tokens, List<UserScramCredentialRecord> initialUsers) {
+
+        public static final Logins NONE = new Logins(TokenSettings.NONE, List.of());
+
+        public Logins {
+            initialUsers = List.copyOf(initialUsers);
+        }
+
+        /// Without what must not get into logs.
+        @Override
+        public String toString() {
+            return "Logins[" + tokens + ", initialUsers=" + initialUsers.size() + "]";
+        }
+    }
+
+    /// Without delegation tokens and users of its own.
+    public ControllerSettings(
+            int defaultPartitions,
+            int defaultReplicationFactor,
+            boolean deleteTopicEnable,
+            boolean uncleanLeaderElection,
+            int minInsyncReplicas,
+            boolean flushedDurability,
+            long brokerSessionTimeoutMs,
+            long maxIdleIntervalMs,
+            LeaderBalance balance,
+            @Nullable String interBrokerListener,
+            Map<String, Short> features,
+            MutationWindow mutationQuota) {
+        this(
+                defaultPartitions,
+                defaultReplicationFactor,
+                deleteTopicEnable,
+                uncleanLeaderElection,
+                minInsyncReplicas,
+                flushedDurability,
+                brokerSessionTimeoutMs,
+                maxIdleIntervalMs,
+                balance,
+                interBrokerListener,
+                features,
+                mutationQuota,
+                Logins.NONE);
+    }
+
+    /// How much of `controller_mutation_rate` a client may save up (KIP-599).
+    ///
+    /// @param samples `controller.quota.window.num`
+    /// @param sampleSeconds `controller.quota.window.size.seconds`
+    public record MutationWindow(int samples, int sampleSeconds) {
+
+        public static final MutationWindow DEFAULTS = new MutationWindow(11, 1);
+    }
 
     /// The timed return of leaderships to preferred replicas.
     ///
@@ -49,7 +111,8 @@ public record ControllerSettings(
             500,
             new LeaderBalance(true, 300_000),
             null,
-            Map.of(FeaturesImage.METADATA_VERSION, (short) 33));
+            Map.of(FeaturesImage.METADATA_VERSION, (short) 33),
+            MutationWindow.DEFAULTS);
 
     public ControllerSettings {
         features = Map.copyOf(features);
@@ -110,7 +173,9 @@ public record ControllerSettings(
                 maxIdleIntervalMs,
                 balance,
                 interBrokerListener,
-                features);
+                features,
+                mutationQuota,
+                logins);
     }
 
     private ControllerSettings with(
@@ -126,6 +191,25 @@ public record ControllerSettings(
                 maxIdleIntervalMs,
                 newBalance,
                 interBrokerListener,
-                features);
+                features,
+                mutationQuota,
+                logins);
+    }
+
+    public ControllerSettings withLogins(Logins newLogins) {
+        return new ControllerSettings(
+                defaultPartitions,
+                defaultReplicationFactor,
+                deleteTopicEnable,
+                uncleanLeaderElection,
+                minInsyncReplicas,
+                flushedDurability,
+                brokerSessionTimeoutMs,
+                maxIdleIntervalMs,
+                balance,
+                interBrokerListener,
+                features,
+                mutationQuota,
+                newLogins);
     }
 }

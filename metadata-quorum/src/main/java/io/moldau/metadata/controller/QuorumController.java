@@ -7,18 +7,24 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
+import io.moldau.metadata.controller.op.AlterClientQuotas;
 import io.moldau.metadata.controller.op.AlterConfigs;
 import io.moldau.metadata.controller.op.AlterPartition;
 import io.moldau.metadata.controller.op.AlterPartitionReassignments;
+import io.moldau.metadata.controller.op.AlterScramCredentials;
 import io.moldau.metadata.controller.op.AssignReplicasToDirs;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 import io.moldau.metadata.controller.op.Bootstrap;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.CreateAcls;
 import io.moldau.metadata.controller.op.CreatePartitions;
 import io.moldau.metadata.controller.op.CreateTopics;
+import io.moldau.metadata.controller.op.DelegationTokens;
+import io.moldau.metadata.controller.op.DeleteAcls;
 import io.moldau.metadata.controller.op.DeleteTopics;
 import io.moldau.metadata.controller.op.ElectLeaders;
 import io.moldau.metadata.controller.op.FenceBroker;
+import io.moldau.metadata.controller.op.LeaveFullDirectories;
 import io.moldau.metadata.controller.op.ListPartitionReassignments;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
@@ -41,29 +47,45 @@ import io.moldau.metadata.quorum.Applied;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumListener;
 import io.moldau.metadata.quorum.QuorumState;
+import io.moldau.metadata.quota.MutationQuota;
+import io.moldau.metadata.quota.MutationQuotas;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.wire.message.AlterClientQuotasRequestData;
+import io.moldau.wire.message.AlterClientQuotasResponseData;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterConfigsResponseData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
+import io.moldau.wire.message.AlterUserScramCredentialsRequestData;
+import io.moldau.wire.message.AlterUserScramCredentialsResponseData;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.AssignReplicasToDirsResponseData;
 import io.moldau.wire.message.ControllerRegistrationRequestData;
 import io.moldau.wire.message.ControllerRegistrationResponseData;
+import io.moldau.wire.message.CreateAclsRequestData;
+import io.moldau.wire.message.CreateAclsResponseData;
+import io.moldau.wire.message.CreateDelegationTokenRequestData;
+import io.moldau.wire.message.CreateDelegationTokenResponseData;
 import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.wire.message.CreatePartitionsResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsResponseData;
+import io.moldau.wire.message.DeleteAclsRequestData;
+import io.moldau.wire.message.DeleteAclsResponseData;
 import io.moldau.wire.message.DeleteTopicsRequestData;
 import io.moldau.wire.message.DeleteTopicsResponseData;
 import io.moldau.wire.message.ElectLeadersRequestData;
 import io.moldau.wire.message.ElectLeadersResponseData;
+import io.moldau.wire.message.ExpireDelegationTokenRequestData;
+import io.moldau.wire.message.ExpireDelegationTokenResponseData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
 import io.moldau.wire.message.IncrementalAlterConfigsResponseData;
 import io.moldau.wire.message.ListPartitionReassignmentsRequestData;
 import io.moldau.wire.message.ListPartitionReassignmentsResponseData;
+import io.moldau.wire.message.RenewDelegationTokenRequestData;
+import io.moldau.wire.message.RenewDelegationTokenResponseData;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterBrokerResponseData;
 import io.moldau.wire.message.UnregisterControllerRequestData;
@@ -87,12 +109,11 @@ import org.slf4j.LoggerFactory;
 
 /// The controller of one node. It is active only while its node leads the metadata quorum.
 ///
-/// Requests queue up. One event loop drains the queue: it runs each operation on the state the ones before left, puts
-/// the records of all into one batch, appends it in the current epoch, and works on the next drain when this one is
-/// applied. So at most one batch is in flight, and the state an operation sees is always the one its records will
-/// apply
-/// to. All answers of a batch, errors too, wait for the batch: an error may rest on a record that could still be
-/// lost.
+/// Requests queue up. One event loop drains the queue: it runs each operation on the state the ones before left,
+/// puts the records of all into one batch, appends it in the current epoch, and works on the next drain when this
+/// one is applied. So at most one batch is in flight, and the state an operation sees is always the one its records
+/// will apply to. All answers of a batch, errors too, wait for the batch: an error may rest on a record that could
+/// still be lost.
 ///
 /// All fields below `// Event loop` belong to the event loop. The quorum's callbacks only enqueue.
 public final class QuorumController implements Controller, QuorumListener, AutoCloseable {
@@ -133,8 +154,14 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private final DeleteTopics deleteTopics;
     private final CreatePartitions createPartitions;
     private final AlterConfigs alterConfigs;
+    private final CreateAcls createAcls;
+    private final DeleteAcls deleteAcls = new DeleteAcls();
+    private final AlterScramCredentials alterScramCredentials = new AlterScramCredentials();
+    private final DelegationTokens delegationTokens;
+    private final AlterClientQuotas alterClientQuotas = new AlterClientQuotas();
     private final ElectLeaders electLeaders;
     private final BalanceLeaders balanceLeaders;
+    private final LeaveFullDirectories leaveFullDirectories;
     private final AlterPartitionReassignments alterPartitionReassignments;
     private final ListPartitionReassignments listPartitionReassignments = new ListPartitionReassignments();
     private final RegisterBroker registerBroker;
@@ -157,6 +184,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private final ArrayDeque<Pending<?>> queue = new ArrayDeque<>();
     private final BrokerHeartbeats heartbeats;
     private final CrashDetector crashes;
+    private final MutationQuotas mutationQuotas;
     private int epoch = INACTIVE;
     /// The image after our last batch: what the next operation is computed on.
     private MetadataImage base = MetadataImage.EMPTY;
@@ -164,6 +192,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private @Nullable InFlight inFlight;
     private long lastBatchNanos;
     private long nextBalanceNanos;
+    private long nextTokenSweepNanos;
     private EventLoop.@Nullable Timer tick;
     private EventLoop.@Nullable Timer probeTimer;
     private boolean closed;
@@ -186,6 +215,11 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
         private @Nullable T response;
         private @Nullable ApiException error;
+
+        /// Whose request it is, if it is one of a client.
+        private @Nullable ControllerContext client;
+
+        private @Nullable MetadataChange change;
 
         Pending(
                 String name,
@@ -273,8 +307,11 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.deleteTopics = new DeleteTopics(settings);
         this.createPartitions = new CreatePartitions(placer, random);
         this.alterConfigs = new AlterConfigs(validator, settings);
+        this.createAcls = new CreateAcls(random);
+        this.delegationTokens = new DelegationTokens(settings.logins().tokens(), random);
         this.electLeaders = new ElectLeaders(settings);
         this.balanceLeaders = new BalanceLeaders(settings);
+        this.leaveFullDirectories = new LeaveFullDirectories(settings);
         this.alterPartitionReassignments = new AlterPartitionReassignments(settings);
         this.alterPartition = new AlterPartition(settings);
         this.assignReplicasToDirs = new AssignReplicasToDirs(settings);
@@ -283,6 +320,8 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.fenceBroker = new FenceBroker(settings);
         this.unregisterBroker = new UnregisterBroker(settings);
         this.updateFeatures = new UpdateFeatures(settings);
+        this.mutationQuotas = new MutationQuotas(
+                settings.mutationQuota().samples(), settings.mutationQuota().sampleSeconds());
         long sessionNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs());
         this.heartbeats = new BrokerHeartbeats(sessionNanos);
         this.crashes = new CrashDetector(sessionNanos);
@@ -293,19 +332,43 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<CreateTopicsResponseData> createTopics(
             ControllerContext context, CreateTopicsRequestData request) {
-        return submit("createTopics", context, image -> createTopics.plan(image, request));
+        return submit(
+                "createTopics",
+                context,
+                image -> createTopics.plan(image, request, quota(image, context, CreateTopics.STRICT_QUOTA_VERSION)));
     }
 
     @Override
     public CompletableFuture<DeleteTopicsResponseData> deleteTopics(
             ControllerContext context, DeleteTopicsRequestData request) {
-        return submit("deleteTopics", context, image -> deleteTopics.plan(image, request, context.apiVersion()));
+        return submit(
+                "deleteTopics",
+                context,
+                image -> deleteTopics.plan(
+                        image,
+                        request,
+                        context.apiVersion(),
+                        quota(image, context, DeleteTopics.STRICT_QUOTA_VERSION)));
     }
 
     @Override
     public CompletableFuture<CreatePartitionsResponseData> createPartitions(
             ControllerContext context, CreatePartitionsRequestData request) {
-        return submit("createPartitions", context, image -> createPartitions.plan(image, request));
+        return submit(
+                "createPartitions",
+                context,
+                image -> createPartitions.plan(
+                        image, request, quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION)));
+    }
+
+    /// What the client may still create and delete; on the event loop.
+    private MutationQuota quota(MetadataImage image, ControllerContext context, int strictSince) {
+        return mutationQuotas.of(
+                image.quotas(),
+                context.principal(),
+                context.clientId(),
+                context.apiVersion() >= strictSince,
+                time.nanoseconds());
     }
 
     @Override
@@ -318,6 +381,58 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     public CompletableFuture<AlterConfigsResponseData> alterConfigs(
             ControllerContext context, AlterConfigsRequestData request) {
         return submit("alterConfigs", context, image -> alterConfigs.replacing(image, request));
+    }
+
+    @Override
+    public CompletableFuture<CreateAclsResponseData> createAcls(
+            ControllerContext context, CreateAclsRequestData request) {
+        return submit("createAcls", context, image -> createAcls.plan(image, request));
+    }
+
+    @Override
+    public CompletableFuture<DeleteAclsResponseData> deleteAcls(
+            ControllerContext context, DeleteAclsRequestData request) {
+        return submit("deleteAcls", context, image -> deleteAcls.plan(image, request));
+    }
+
+    @Override
+    public CompletableFuture<AlterUserScramCredentialsResponseData> alterUserScramCredentials(
+            ControllerContext context, AlterUserScramCredentialsRequestData request) {
+        return submit("alterUserScramCredentials", context, image -> alterScramCredentials.plan(image, request));
+    }
+
+    @Override
+    public CompletableFuture<CreateDelegationTokenResponseData> createDelegationToken(
+            ControllerContext context, CreateDelegationTokenRequestData request) {
+        return submit(
+                "createDelegationToken",
+                context,
+                image -> delegationTokens.create(
+                        request, context.principal(), context.apiVersion(), time.milliseconds()));
+    }
+
+    @Override
+    public CompletableFuture<RenewDelegationTokenResponseData> renewDelegationToken(
+            ControllerContext context, RenewDelegationTokenRequestData request) {
+        return submit(
+                "renewDelegationToken",
+                context,
+                image -> delegationTokens.renew(image, request, context.principal(), time.milliseconds()));
+    }
+
+    @Override
+    public CompletableFuture<ExpireDelegationTokenResponseData> expireDelegationToken(
+            ControllerContext context, ExpireDelegationTokenRequestData request) {
+        return submit(
+                "expireDelegationToken",
+                context,
+                image -> delegationTokens.expire(image, request, context.principal(), time.milliseconds()));
+    }
+
+    @Override
+    public CompletableFuture<AlterClientQuotasResponseData> alterClientQuotas(
+            ControllerContext context, AlterClientQuotasRequestData request) {
+        return submit("alterClientQuotas", context, image -> alterClientQuotas.plan(image, request));
     }
 
     @Override
@@ -478,6 +593,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             return future;
         }
         var pending = new Pending<>(name, time.nanoseconds(), context.deadlineNanos(), operation, whenApplied, future);
+        if (!context.clientAddress().isEmpty() && metrics.hearsChanges()) {
+            pending.client = context;
+        }
         try {
             loop.execute(() -> enqueue(pending));
         } catch (RejectedExecutionException e) {
@@ -571,6 +689,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         activation.response = true;
         append(records, List.of(activation));
         nextBalanceNanos = now + balanceIntervalNanos();
+        nextTokenSweepNanos = now;
         tick = loop.schedule(now + TICK_NANOS, this::tick);
         // A broker that went down together with the last controller will not be heard of: no need to wait a session.
         for (BrokerRegistration broker : base.cluster().brokers()) {
@@ -664,9 +783,10 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                     Errors.REQUEST_TIMED_OUT, "The controller did not get to the request within its time limit.");
             return 0;
         }
+        MetadataImage before = delta.current();
         ControllerResult<T> result;
         try {
-            result = pending.operation.run(delta.current());
+            result = pending.operation.run(before);
         } catch (ApiException e) {
             pending.error = e;
             return 0;
@@ -689,6 +809,10 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         delta.replayAll(result.records());
         records.addAll(result.records());
         pending.response = result.response();
+        if (pending.client != null && !result.records().isEmpty()) {
+            pending.change =
+                    new MetadataChange(pending.client, pending.name, before, delta.current(), result.records());
+        }
         return bytes;
     }
 
@@ -760,6 +884,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         long now = time.nanoseconds();
         for (Pending<?> pending : operations) {
             metrics.operationDone(pending.name, now - pending.askedNanos);
+            if (pending.change != null) {
+                metrics.changed(pending.change);
+            }
             pending.complete(index);
         }
     }
@@ -777,8 +904,23 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             fence(expired.brokerId(), expired.brokerEpoch(), "its session ended");
         }
         failOverdue(now);
+        // Before the balance, which gives nothing to a replica without room.
+        if (LeaveFullDirectories.isNeeded(base)) {
+            internal(
+                    "leaveFullDirectories",
+                    leaveFullDirectories::plan,
+                    moved -> moved.from().forEach(this::leftFullDirectories));
+        }
         if (settings.balance().enabled() && now - nextBalanceNanos >= 0) {
             balance(now);
+        }
+        if (now - nextTokenSweepNanos >= 0) {
+            nextTokenSweepNanos = now
+                    + TimeUnit.MILLISECONDS.toNanos(settings.logins().tokens().expiryCheckIntervalMs());
+            internal(
+                    "expireDelegationTokens",
+                    image -> delegationTokens.sweep(image, time.milliseconds()),
+                    removed -> LOG.debug("expired delegation tokens removed count={}", removed));
         }
         boolean idle = settings.maxIdleIntervalMs() > 0
                 && inFlight == null
@@ -801,6 +943,11 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 nextBalanceNanos = time.nanoseconds();
             }
         });
+    }
+
+    private void leftFullDirectories(int brokerId, int partitions) {
+        metrics.leadersLeftFullDirectories(partitions);
+        LOG.info("leaders moved away from full log directories: broker={} partitions={}", brokerId, partitions);
     }
 
     private void fence(int brokerId, long brokerEpoch, String why) {

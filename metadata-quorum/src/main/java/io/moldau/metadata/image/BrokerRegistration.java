@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inControlledShutdown leaving in order; gets no new leaderships or replicas
 /// @param logDirs the directories that are online
 /// @param cordonedLogDirs those that are to get no new replicas (KIP-1066)
+/// @param fullLogDirs those that take no records of clients, for their disk is full
 public record BrokerRegistration(
         int id,
         long epoch,
@@ -30,6 +31,7 @@ public record BrokerRegistration(
         boolean inControlledShutdown,
         List<Uuid> logDirs,
         List<Uuid> cordonedLogDirs,
+        List<Uuid> fullLogDirs,
         Map<String, VersionRange> features) {
 
     public static BrokerRegistration from(RegisterBrokerRecord record) {
@@ -43,6 +45,7 @@ public record BrokerRegistration(
                 record.getInControlledShutdown(),
                 MetadataRecords.uuids(record.getLogDirsList()),
                 MetadataRecords.uuids(record.getCordonedLogDirsList()),
+                MetadataRecords.uuids(record.getFullLogDirsList()),
                 features(record.getFeaturesList()));
     }
 
@@ -77,6 +80,7 @@ public record BrokerRegistration(
                 change.getReplaceCordonedLogDirs()
                         ? MetadataRecords.uuids(change.getCordonedLogDirsList())
                         : cordonedLogDirs,
+                change.getReplaceFullLogDirs() ? MetadataRecords.uuids(change.getFullLogDirsList()) : fullLogDirs,
                 features);
     }
 
@@ -89,6 +93,7 @@ public record BrokerRegistration(
                 .setInControlledShutdown(inControlledShutdown)
                 .addAllLogDirs(MetadataRecords.ids(logDirs))
                 .addAllCordonedLogDirs(MetadataRecords.ids(cordonedLogDirs))
+                .addAllFullLogDirs(MetadataRecords.ids(fullLogDirs))
                 .addAllFeatures(featureRecords(features));
         listeners.forEach(listener -> builder.addEndpoints(MetadataRecords.endpoint(listener)));
         if (rack != null) {
@@ -105,6 +110,14 @@ public record BrokerRegistration(
     /// Whether new replicas may be placed here: one directory at least is not cordoned.
     public boolean takesReplicas() {
         return logDirs.isEmpty() || !cordonedLogDirs.containsAll(logDirs);
+    }
+
+    /// Whether records of clients are taken in that log directory.
+    ///
+    /// @param directory zero where the broker has not told which it is: then one with room is enough
+    public boolean hasRoom(Uuid directory) {
+        return fullLogDirs.isEmpty()
+                || (directory.equals(Uuid.ZERO) ? !fullLogDirs.containsAll(logDirs) : !fullLogDirs.contains(directory));
     }
 
     public @Nullable Endpoint listener(String listenerName) {

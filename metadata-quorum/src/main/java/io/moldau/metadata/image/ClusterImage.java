@@ -67,6 +67,12 @@ public record ClusterImage(
                 || (broker != null && broker.logDirs().contains(directory));
     }
 
+    /// Whether the broker's log directory takes records of clients, as far as is known.
+    public boolean hasRoom(int brokerId, Uuid directory) {
+        BrokerRegistration broker = broker(brokerId);
+        return broker == null || broker.hasRoom(directory);
+    }
+
     ClusterImage with(ClusterRecord record) {
         return new ClusterImage(
                 MetadataRecords.uuid(record.getClusterId()),

@@ -1,5 +1,9 @@
 package io.moldau.metadata.image;
 
+import io.moldau.common.Invariant;
+import io.moldau.common.InvariantViolation;
+import io.moldau.metadata.record.ConfigRecord;
+
 /// What a configuration belongs to. A broker resource without a name is the default of all brokers.
 public record ConfigResource(Type type, String name) {
 
@@ -39,6 +43,15 @@ public record ConfigResource(Type type, String name) {
             }
             return false;
         }
+    }
+
+    /// What a record is about.
+    ///
+    /// @throws InvariantViolation if that is of a type this release does not know
+    static ConfigResource of(ConfigRecord record) {
+        int type = record.getResourceType();
+        Invariant.check(Type.exists(type), () -> "a record configures a resource of type " + type + ", which is none");
+        return new ConfigResource(Type.forCode(type), record.getResourceName());
     }
 
     public static ConfigResource topic(String name) {

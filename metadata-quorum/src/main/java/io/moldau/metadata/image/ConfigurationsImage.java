@@ -26,8 +26,7 @@ public record ConfigurationsImage(HashPMap<ConfigResource, PSortedMap<String, St
     }
 
     ConfigurationsImage with(ConfigRecord record) {
-        var resource =
-                new ConfigResource(ConfigResource.Type.forCode(record.getResourceType()), record.getResourceName());
+        ConfigResource resource = ConfigResource.of(record);
         @Nullable PSortedMap<String, String> old = resources.get(resource);
         PSortedMap<String, String> overrides = old == null ? TreePMap.empty() : old;
         overrides = record.hasValue()

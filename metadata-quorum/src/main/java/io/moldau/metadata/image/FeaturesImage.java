@@ -19,6 +19,12 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
     /// Whether there are consumer groups of the new protocol (KIP-848); on from level 1.
     public static final String GROUP_VERSION = "group.version";
 
+    /// Whether there are share groups (KIP-932); on from level 1.
+    public static final String SHARE_VERSION = "share.version";
+
+    /// Whether there are streams groups (KIP-1071); on from level 1.
+    public static final String STREAMS_VERSION = "streams.version";
+
     public static final FeaturesImage EMPTY = new FeaturesImage(TreePMap.empty());
 
     /// The level of a feature, 0 when it is off.
@@ -40,6 +46,14 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
 
     public short groupVersion() {
         return level(GROUP_VERSION);
+    }
+
+    public boolean hasShareGroups() {
+        return level(SHARE_VERSION) >= 1;
+    }
+
+    public boolean hasStreamsGroups() {
+        return level(STREAMS_VERSION) >= 1;
     }
 
     FeaturesImage with(FeatureLevelRecord record) {

@@ -15,8 +15,7 @@ import org.pcollections.TreePVector;
 ///
 /// [#replay(MetadataRecord)] is the only function that gives records their meaning: the active controller, standby
 /// controllers, brokers, recovery and snapshots all use it. Each record is in effect at once, so that an operation
-/// can
-/// look at [#current()] and see the records of those before it in the same batch.
+/// can look at [#current()] and see the records of those before it in the same batch.
 ///
 /// Not thread-safe.
 public final class MetadataDelta {
@@ -28,6 +27,8 @@ public final class MetadataDelta {
     private ConfigurationsImage configs;
     private final Set<ConfigResource> touchedConfigs = new LinkedHashSet<>();
     private ProducerIdsImage producerIds;
+    private SecurityImage security;
+    private ClientQuotasImage quotas;
     private PVector<MetadataRecord> openTransaction;
 
     public MetadataDelta(MetadataImage base) {
@@ -37,6 +38,8 @@ public final class MetadataDelta {
         this.topics = new TopicsDelta(base.topics());
         this.configs = base.configs();
         this.producerIds = base.producerIds();
+        this.security = base.security();
+        this.quotas = base.quotas();
         this.openTransaction = base.openTransaction();
     }
 
@@ -50,6 +53,8 @@ public final class MetadataDelta {
         delta.touchedConfigs.addAll(base.configs().names());
         delta.touchedConfigs.addAll(target.configs().names());
         delta.producerIds = target.producerIds();
+        delta.security = target.security();
+        delta.quotas = target.quotas();
         delta.openTransaction = target.openTransaction();
         return delta;
     }
@@ -112,12 +117,24 @@ public final class MetadataDelta {
             }
             case CONFIG -> {
                 configs = configs.with(record.getConfig());
-                touchedConfigs.add(new ConfigResource(
-                        ConfigResource.Type.forCode(record.getConfig().getResourceType()),
-                        record.getConfig().getResourceName()));
+                touchedConfigs.add(ConfigResource.of(record.getConfig()));
             }
             case PRODUCER_IDS ->
                 producerIds = new ProducerIdsImage(record.getProducerIds().getNextProducerId());
+            case ACCESS_CONTROL_ENTRY -> security = security.with(record.getAccessControlEntry());
+            case REMOVE_ACCESS_CONTROL_ENTRY ->
+                security = security.withoutAcl(MetadataRecords.uuid(
+                        record.getRemoveAccessControlEntry().getId()));
+            case USER_SCRAM_CREDENTIAL -> security = security.with(record.getUserScramCredential());
+            case REMOVE_USER_SCRAM_CREDENTIAL -> {
+                var removed = record.getRemoveUserScramCredential();
+                security = security.withoutCredential(new ScramImage.Key(removed.getName(), removed.getMechanism()));
+            }
+            case CLIENT_QUOTA -> quotas = quotas.with(record.getClientQuota());
+            case DELEGATION_TOKEN -> security = security.with(record.getDelegationToken());
+            case REMOVE_DELEGATION_TOKEN ->
+                security =
+                        security.withoutToken(record.getRemoveDelegationToken().getTokenId());
             case COUNTERS ->
                 cluster = cluster.withLastBrokerEpoch(record.getCounters().getLastBrokerEpoch());
             case NO_OP -> {}
@@ -126,8 +143,8 @@ public final class MetadataDelta {
                 throw new InvariantViolation("a transaction of records ends that never began");
             case RECORD_NOT_SET ->
                 throw new InvariantViolation(
-                        "a metadata record of a type this release does not know: the log was written by a newer release,"
-                                + " run that one");
+                        "a metadata record of a type this release does not know: the log was written by a newer"
+                                + " release, run that one");
         }
     }
 
@@ -146,7 +163,8 @@ public final class MetadataDelta {
     }
 
     private MetadataImage image(MetadataProvenance provenance) {
-        return new MetadataImage(provenance, features, cluster, topics.image(), configs, producerIds, openTransaction);
+        return new MetadataImage(
+                provenance, features, cluster, topics.image(), configs, producerIds, security, quotas, openTransaction);
     }
 
     public boolean featuresChanged() {

@@ -17,6 +17,8 @@ public record MetadataImage(
         TopicsImage topics,
         ConfigurationsImage configs,
         ProducerIdsImage producerIds,
+        SecurityImage security,
+        ClientQuotasImage quotas,
         PVector<MetadataRecord> openTransaction) {
 
     public static final MetadataImage EMPTY = new MetadataImage(
@@ -26,6 +28,8 @@ public record MetadataImage(
             TopicsImage.EMPTY,
             ConfigurationsImage.EMPTY,
             ProducerIdsImage.EMPTY,
+            SecurityImage.EMPTY,
+            ClientQuotasImage.EMPTY,
             TreePVector.empty());
 
     public long offset() {
@@ -38,7 +42,8 @@ public record MetadataImage(
     }
 
     public MetadataImage withProvenance(MetadataProvenance newProvenance) {
-        return new MetadataImage(newProvenance, features, cluster, topics, configs, producerIds, openTransaction);
+        return new MetadataImage(
+                newProvenance, features, cluster, topics, configs, producerIds, security, quotas, openTransaction);
     }
 
     /// The same without these partitions, which exist. Their topics stay.
@@ -47,7 +52,8 @@ public record MetadataImage(
         for (var partition : partitions) {
             fewer = fewer.without(partition);
         }
-        return new MetadataImage(provenance, features, cluster, fewer, configs, producerIds, openTransaction);
+        return new MetadataImage(
+                provenance, features, cluster, fewer, configs, producerIds, security, quotas, openTransaction);
     }
 
     /// Whether the other image holds the same metadata, wherever it stands in the log.

@@ -3,13 +3,16 @@ package io.moldau.metadata.partition;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// Chooses who leads a partition.
+/// Chooses who leads a partition. A leader without room refuses the records of clients, so among those that are in sync
+/// one with room comes first, and nobody is preferred without it.
 public final class LeaderElector {
 
     /// What may be done to get a leader.
     public enum Mode {
-        /// The preferred replica if it can lead; else as [#ONLINE].
+        /// The preferred replica if it can lead and has room; else as [#ONLINE].
         PREFERRED,
+        /// A leader without room gives way to a replica that is in sync and has some; else as [#ONLINE].
+        ROOM,
         /// A leader that can lead stays; else the first replica that is in sync or, if none is, an eligible leader.
         ONLINE,
         /// As [#ONLINE]; else any replica that is up, though it may lack committed records.
@@ -30,16 +33,22 @@ public final class LeaderElector {
     ///     [PartitionRegistration#NO_LEADER]. When nobody is known to have every record it is the
     ///     best guess, and is elected without being asked for (KIP-966)
     /// @param active whether a broker may lead at all
+    /// @param room whether a broker takes records of clients where it has the partition
     public record Candidates(
             int leader,
             List<Integer> replicas,
             List<Integer> isr,
             List<Integer> elr,
             int lastKnownLeader,
-            IntPredicate active) {
+            IntPredicate active,
+            IntPredicate room) {
 
         private boolean isClean(int id) {
             return active.test(id) && (isr.contains(id) || (isr.isEmpty() && elr.contains(id)));
+        }
+
+        private boolean isCleanWithRoom(int id) {
+            return room.test(id) && isClean(id);
         }
     }
 
@@ -47,11 +56,21 @@ public final class LeaderElector {
 
     public static Choice choose(Candidates candidates, Mode mode) {
         List<Integer> replicas = candidates.replicas();
-        if (mode == Mode.PREFERRED && !replicas.isEmpty() && candidates.isClean(replicas.getFirst())) {
+        if (mode == Mode.PREFERRED && !replicas.isEmpty() && candidates.isCleanWithRoom(replicas.getFirst())) {
             return new Choice(replicas.getFirst(), false);
         }
         int leader = candidates.leader();
-        if (leader != PartitionRegistration.NO_LEADER && replicas.contains(leader) && candidates.isClean(leader)) {
+        boolean mayStay =
+                leader != PartitionRegistration.NO_LEADER && replicas.contains(leader) && candidates.isClean(leader);
+        if (mayStay && (mode != Mode.ROOM || candidates.room().test(leader))) {
+            return new Choice(leader, false);
+        }
+        for (int id : replicas) {
+            if (candidates.isCleanWithRoom(id)) {
+                return new Choice(id, false);
+            }
+        }
+        if (mayStay) {
             return new Choice(leader, false);
         }
         for (int id : replicas) {

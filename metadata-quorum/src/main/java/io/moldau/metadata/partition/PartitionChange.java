@@ -125,7 +125,8 @@ public final class PartitionChange {
         }
         elr = eligibleLeaders();
         LeaderElector.Choice choice = LeaderElector.choose(
-                new LeaderElector.Candidates(partition.leader(), replicas, isr, elr, lastKnownLeader(), this::mayLead),
+                new LeaderElector.Candidates(
+                        partition.leader(), replicas, isr, elr, lastKnownLeader(), this::mayLead, this::hasRoom),
                 mode);
         if (choice.unclean()) {
             // Nobody else may be counted on to have what this one has.
@@ -141,6 +142,10 @@ public final class PartitionChange {
 
     private boolean mayLead(int brokerId) {
         return active.test(brokerId) && rules.directories().isOnline(brokerId, directory(brokerId));
+    }
+
+    private boolean hasRoom(int brokerId) {
+        return rules.directories().hasRoom(brokerId, directory(brokerId));
     }
 
     private void completeReassignment() {

@@ -34,6 +34,10 @@ public record PartitionRegistration(
 
     public static final int NO_LEADER = -1;
 
+    /// In place of a log directory: the broker has lost what it had of the partition, though its directories work
+    /// (Kafka's DirectoryId.LOST).
+    public static final Uuid LOST = new Uuid(0L, 1L);
+
     public static PartitionRegistration from(PartitionRecord record) {
         return new PartitionRegistration(
                 ints(record.getReplicasList()),

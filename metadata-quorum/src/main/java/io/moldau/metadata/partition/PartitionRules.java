@@ -8,7 +8,7 @@ import io.moldau.common.Uuid;
 ///     of an ISR stays in it, whatever becomes of its broker
 /// @param minInsyncReplicas the topic's `min.insync.replicas`
 /// @param uncleanElection the topic's `unclean.leader.election.enable`
-/// @param directories which log directories work
+/// @param directories which log directories work, and which have room
 public record PartitionRules(
         boolean eligibleLeaders, int minInsyncReplicas, boolean uncleanElection, Directories directories) {
 
@@ -18,6 +18,11 @@ public record PartitionRules(
 
         /// @param directory zero where the broker has not told where the replica is
         boolean isOnline(int brokerId, Uuid directory);
+
+        /// Whether the directory takes records of clients; it does not while its disk is full.
+        default boolean hasRoom(int brokerId, Uuid directory) {
+            return true;
+        }
     }
 
     /// All directories work.

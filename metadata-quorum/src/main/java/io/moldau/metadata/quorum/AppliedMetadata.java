@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class AppliedMetadata {
 
     /// How much of the log stays in memory for brokers that follow closely; in bytes as serialized, objects take a
-    /// few
-    /// times that.
+    /// few times that.
     public static final long TAIL_BYTES = 8L << 20;
 
     public static final int TAIL_ENTRIES = 20_000;

@@ -41,9 +41,8 @@ public interface MetadataQuorum extends AutoCloseable {
     /// What is committed and applied on this node.
     AppliedMetadata applied();
 
-    /// Committed entries from `from` on that the log on disk still holds, or null if the first of them is not
-    /// there any
-    /// more. Reads the disk.
+    /// Committed entries from `from` on that the log on disk still holds, or null if the first of them is not there
+    /// any more. Reads the disk.
     @Nullable
     LogRange readLog(long from, int maxBytes) throws IOException;
 

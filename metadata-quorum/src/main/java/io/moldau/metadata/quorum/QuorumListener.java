@@ -7,8 +7,7 @@ package io.moldau.metadata.quorum;
 public interface QuorumListener {
 
     /// This node leads in `epoch`, and its image holds everything from earlier epochs. The controller may act. The
-    /// news
-    /// can be old when it is read: compare with [MetadataQuorum#state()].
+    /// news can be old when it is read: compare with [MetadataQuorum#state()].
     void onLeaderReady(int epoch);
 
     /// This node does not lead any more.

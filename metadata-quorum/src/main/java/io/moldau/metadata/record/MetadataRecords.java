@@ -113,6 +113,34 @@ public final class MetadataRecords {
         return MetadataRecord.newBuilder().setCounters(record).build();
     }
 
+    public static MetadataRecord of(AccessControlEntryRecord record) {
+        return MetadataRecord.newBuilder().setAccessControlEntry(record).build();
+    }
+
+    public static MetadataRecord of(RemoveAccessControlEntryRecord record) {
+        return MetadataRecord.newBuilder().setRemoveAccessControlEntry(record).build();
+    }
+
+    public static MetadataRecord of(UserScramCredentialRecord record) {
+        return MetadataRecord.newBuilder().setUserScramCredential(record).build();
+    }
+
+    public static MetadataRecord of(RemoveUserScramCredentialRecord record) {
+        return MetadataRecord.newBuilder().setRemoveUserScramCredential(record).build();
+    }
+
+    public static MetadataRecord of(ClientQuotaRecord record) {
+        return MetadataRecord.newBuilder().setClientQuota(record).build();
+    }
+
+    public static MetadataRecord of(DelegationTokenRecord record) {
+        return MetadataRecord.newBuilder().setDelegationToken(record).build();
+    }
+
+    public static MetadataRecord of(RemoveDelegationTokenRecord record) {
+        return MetadataRecord.newBuilder().setRemoveDelegationToken(record).build();
+    }
+
     public static MetadataRecord noOp() {
         return MetadataRecord.newBuilder()
                 .setNoOp(NoOpRecord.getDefaultInstance())

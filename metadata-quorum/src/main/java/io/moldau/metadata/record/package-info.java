@@ -1,6 +1,5 @@
 /// The records of the metadata log: protobuf messages generated from `metadata_records.proto`, and what turns them
-/// into
-/// values and back.
+/// into values and back.
 @NullMarked
 package io.moldau.metadata.record;
 

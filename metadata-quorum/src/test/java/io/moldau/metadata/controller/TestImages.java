@@ -65,6 +65,7 @@ public final class TestImages {
                 false,
                 List.of(new Uuid(60, id)),
                 List.of(),
+                List.of(),
                 Map.of(
                         FeaturesImage.METADATA_VERSION, new VersionRange((short) 1, (short) 33),
                         FeaturesImage.ELIGIBLE_LEADER_REPLICAS, new VersionRange((short) 0, (short) 1)));

@@ -1,6 +1,12 @@
 package io.moldau.metadata.image;
 
+import com.google.protobuf.ByteString;
 import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclEntry;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.AclPermission;
+import io.moldau.common.acl.PatternType;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -11,13 +17,18 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.ProducerIdsRecord;
+import io.moldau.metadata.record.RemoveAccessControlEntryRecord;
+import io.moldau.metadata.record.RemoveDelegationTokenRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
+import io.moldau.metadata.record.RemoveUserScramCredentialRecord;
 import io.moldau.metadata.record.ReplicaList;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.metadata.record.UnregisterBrokerRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Records that fit the image they are drawn for.
@@ -35,7 +46,7 @@ public final class RandomRecords {
     public List<MetadataRecord> next(MetadataImage image) {
         List<TopicImage> topics = new ArrayList<>(image.topics().topics());
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(16)) {
             case 0, 1 -> newTopic(image);
             case 2 -> topics.isEmpty() ? List.of() : List.of(remove(pick(topics)));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
@@ -48,12 +59,76 @@ public final class RandomRecords {
                 List.of(MetadataRecords.of(ProducerIdsRecord.newBuilder()
                         .setNextProducerId(image.producerIds().nextProducerId() + 1000)
                         .build()));
+            case 11 -> List.of(acl(image));
+            case 12 -> List.of(credential(image));
+            case 13 -> List.of(quota());
+            case 14 -> List.of(token(image));
             default ->
                 List.of(MetadataRecords.of(FeatureLevelRecord.newBuilder()
                         .setName("feature-" + random.nextInt(3))
                         .setLevel(random.nextInt(3))
                         .build()));
         };
+    }
+
+    private MetadataRecord acl(MetadataImage image) {
+        List<Uuid> ids = new ArrayList<>(image.security().acls().entries().keySet());
+        if (!ids.isEmpty() && random.nextInt(3) == 0) {
+            return MetadataRecords.of(RemoveAccessControlEntryRecord.newBuilder()
+                    .setId(MetadataRecords.id(pick(ids)))
+                    .build());
+        }
+        return MetadataRecords.of(AclsImage.toRecord(
+                Uuid.random(random),
+                new AclEntry(
+                        pick(List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)),
+                        "name-" + random.nextInt(5),
+                        random.nextBoolean() ? PatternType.LITERAL : PatternType.PREFIXED,
+                        "User:" + random.nextInt(5),
+                        AclEntry.WILDCARD,
+                        pick(List.of(AclOperation.values())),
+                        random.nextBoolean() ? AclPermission.ALLOW : AclPermission.DENY)));
+    }
+
+    private MetadataRecord credential(MetadataImage image) {
+        List<ScramImage.Key> keys =
+                new ArrayList<>(image.security().scram().credentials().keySet());
+        if (!keys.isEmpty() && random.nextInt(3) == 0) {
+            ScramImage.Key key = pick(keys);
+            return MetadataRecords.of(RemoveUserScramCredentialRecord.newBuilder()
+                    .setName(key.user())
+                    .setMechanism(key.mechanism())
+                    .build());
+        }
+        return MetadataRecords.of(ScramImage.toRecord(
+                new ScramImage.Key("user-" + random.nextInt(5), 1 + random.nextInt(2)),
+                new ScramImage.Credential(bytes(), bytes(), bytes(), 4096 + random.nextInt(100))));
+    }
+
+    private ByteString bytes() {
+        byte[] bytes = new byte[8];
+        random.nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    private MetadataRecord quota() {
+        var entity = new ClientQuotasImage.Entity(
+                Map.of("user", random.nextBoolean() ? Optional.empty() : Optional.of("user-" + random.nextInt(3))));
+        return MetadataRecords.of(ClientQuotasImage.toRecord(
+                entity, "key-" + random.nextInt(3), random.nextInt(3) == 0 ? null : random.nextDouble()));
+    }
+
+    private MetadataRecord token(MetadataImage image) {
+        List<String> ids =
+                new ArrayList<>(image.security().delegationTokens().tokens().keySet());
+        if (!ids.isEmpty() && random.nextInt(3) == 0) {
+            return MetadataRecords.of(RemoveDelegationTokenRecord.newBuilder()
+                    .setTokenId(pick(ids))
+                    .build());
+        }
+        return MetadataRecords.of(new DelegationTokensImage.Token(
+                        "token-" + random.nextInt(8), "User:a", "User:b", List.of("User:c"), 1, 2, random.nextInt(100))
+                .toRecord());
     }
 
     private <T> T pick(List<T> list) {

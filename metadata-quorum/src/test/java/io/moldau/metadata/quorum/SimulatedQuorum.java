@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A member of a metadata quorum that exists in memory only. All members of a [Group] run on the caller's thread,
-/// step
-/// by step: what happens next, an entry applied here, a message of lost leadership there, is drawn from a seed.
+/// step by step: what happens next, an entry applied here, a message of lost leadership there, is drawn from a
+/// seed.
 ///
 /// It keeps the promises of [MetadataQuorum], and breaks everything they do not forbid: a deposed leader learns of it
 /// late, a batch that was appended may get lost, outcomes arrive after the leader has changed.
@@ -197,8 +197,7 @@ public final class SimulatedQuorum implements MetadataQuorum {
         }
 
         /// Lets one thing happen, if anything can: a commit, an entry applied, news read. Returns false when
-        /// nothing is
-        /// left to happen.
+        /// nothing is left to happen.
         public boolean step() {
             var possible = new ArrayList<Runnable>();
             if (leader >= 0 && !pending.isEmpty() && isReachable(leader)) {

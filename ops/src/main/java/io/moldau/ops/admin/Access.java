@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// Who may see what of the admin listener. Pure.
 ///
 /// Health and metrics are for whoever reaches the port: supervisors, balancers and Prometheus know no login.
-/// The console and the data behind it are for this machine, or for those who have the token. A browser that was
-/// sent here under another name than this machine's, or by a page from elsewhere, is turned away.
+/// The console and the data behind it are for those who log in, as a user of the listeners or with the token; where
+/// there is neither, for this machine. A browser that was sent here under another name than this machine's, or by a
+/// page from elsewhere, is turned away.
 ///
 /// @param loopback whether the port can be reached from this machine alone
 /// @param token empty if there is none
-record Access(boolean loopback, String token) {
+/// @param users whether there are users with passwords
+record Access(boolean loopback, String token, boolean users) {
 
     private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "::1");
 
@@ -23,15 +25,28 @@ record Access(boolean loopback, String token) {
     private static final String BASIC = "Basic ";
 
     enum Verdict {
+        /// Whoever it is.
         ALLOWED,
+        /// Nobody has to log in; the rights of `User:ANONYMOUS` count.
+        ANONYMOUS,
+        /// Says who he is: whether that is so, and his rights, are to be looked at.
+        USER,
         /// Comes under a name that is not this machine's.
         OTHER_NAME,
         /// A page from elsewhere asks.
         OTHER_SITE,
-        /// From beyond this machine, and there is no token.
+        /// From beyond this machine, and nobody can log in.
         NOT_FROM_OUTSIDE,
         /// Has to log in.
-        NO_TOKEN
+        NO_LOGIN
+    }
+
+    /// What a basic login says.
+    record Login(String user, String password) {
+        @Override
+        public String toString() {
+            return "Login[user=" + user + "]";
+        }
     }
 
     /// What of the headers of a request counts.
@@ -42,7 +57,26 @@ record Access(boolean loopback, String token) {
             @Nullable String host,
             @Nullable String authorization,
             @Nullable String fetchSite,
-            @Nullable String fetchMode) {}
+            @Nullable String fetchMode) {
+
+        /// Null if there is no basic login.
+        @Nullable
+        Login login() {
+            if (authorization == null || !authorization.startsWith(BASIC)) {
+                return null;
+            }
+            try {
+                byte[] decoded = Base64.getDecoder()
+                        .decode(authorization.substring(BASIC.length()).strip());
+                String pair = new String(decoded, StandardCharsets.UTF_8);
+                int colon = pair.indexOf(':');
+                return new Login(pair.substring(0, Math.max(0, colon)), pair.substring(colon + 1));
+            } catch (IllegalArgumentException e) {
+                // No base64: no login.
+                return null;
+            }
+        }
+    }
 
     /// @param open whether it is for everybody: health and metrics
     Verdict verdict(boolean open, Headers headers) {
@@ -56,10 +90,14 @@ record Access(boolean loopback, String token) {
         if ("cross-site".equals(headers.fetchSite()) && !"navigate".equals(headers.fetchMode())) {
             return Verdict.OTHER_SITE;
         }
-        if (token.isEmpty()) {
-            return loopback ? Verdict.ALLOWED : Verdict.NOT_FROM_OUTSIDE;
+        if (token.isEmpty() && !users) {
+            return loopback ? Verdict.ANONYMOUS : Verdict.NOT_FROM_OUTSIDE;
         }
-        return hasToken(headers.authorization()) ? Verdict.ALLOWED : Verdict.NO_TOKEN;
+        Login login = headers.login();
+        if (!token.isEmpty() && hasToken(headers.authorization(), login)) {
+            return Verdict.ALLOWED;
+        }
+        return users && login != null && !login.user().isEmpty() ? Verdict.USER : Verdict.NO_LOGIN;
     }
 
     /// A page from elsewhere can have its own name point to this machine, and read what it likes; the name tells.
@@ -71,25 +109,13 @@ record Access(boolean loopback, String token) {
         return LOOPBACK_NAMES.contains(name.toLowerCase(Locale.ROOT)) || name.matches("127(\\.\\d{1,3}){3}");
     }
 
-    private boolean hasToken(@Nullable String authorization) {
-        if (authorization == null) {
-            return false;
+    private boolean hasToken(@Nullable String authorization, @Nullable Login login) {
+        if (login != null) {
+            return isToken(login.password());
         }
-        if (authorization.startsWith(BEARER)) {
-            return isToken(authorization.substring(BEARER.length()));
-        }
-        if (!authorization.startsWith(BASIC)) {
-            return false;
-        }
-        try {
-            byte[] decoded = Base64.getDecoder()
-                    .decode(authorization.substring(BASIC.length()).strip());
-            String pair = new String(decoded, StandardCharsets.UTF_8);
-            return isToken(pair.substring(pair.indexOf(':') + 1));
-        } catch (IllegalArgumentException e) {
-            // No base64: no login.
-            return false;
-        }
+        return authorization != null
+                && authorization.startsWith(BEARER)
+                && isToken(authorization.substring(BEARER.length()));
     }
 
     /// Takes as long for any wrong one.

@@ -4,9 +4,13 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.NodeView;
+import io.moldau.broker.OperatorAccess;
+import io.moldau.broker.api.security.PasswordLogin;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
+import io.moldau.broker.request.Rights;
+import io.moldau.broker.sasl.LoginState;
 import io.moldau.ops.console.ConsoleFile;
 import io.moldau.ops.console.ConsoleFiles;
 import io.moldau.ops.json.Json;
@@ -21,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,6 +57,7 @@ public final class AdminServer implements AutoCloseable {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int NOT_ALLOWED = 405;
+    private static final int TOO_MANY = 429;
     private static final int FAILED = 500;
     private static final int UNAVAILABLE = 503;
 
@@ -81,12 +87,15 @@ public final class AdminServer implements AutoCloseable {
     private final NodeMetrics metrics;
     private final Access access;
     private final ConsoleFiles console = new ConsoleFiles();
-    private final AtomicReference<@Nullable Api> observed = new AtomicReference<>();
+    private final AtomicReference<@Nullable Observed> observed = new AtomicReference<>();
 
-    private AdminServer(HttpServer server, NodeMetrics metrics, String token) {
+    /// The node, once it is there.
+    private record Observed(Api api, OperatorAccess operators) {}
+
+    private AdminServer(HttpServer server, NodeMetrics metrics, String token, boolean users) {
         this.server = server;
         this.metrics = metrics;
-        this.access = new Access(server.getAddress().getAddress().isLoopbackAddress(), token);
+        this.access = new Access(server.getAddress().getAddress().isLoopbackAddress(), token, users);
         this.executor = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("moldau-admin-", 0).factory());
         server.setExecutor(executor);
@@ -109,12 +118,13 @@ public final class AdminServer implements AutoCloseable {
             return new AdminServer(
                     bind(address, config.isSet(MoldauKeys.ADMIN_LISTENER)),
                     metrics,
-                    config.get(MoldauKeys.ADMIN_TOKEN));
+                    config.get(MoldauKeys.ADMIN_TOKEN),
+                    !config.listenersWithPasswords().isEmpty());
         } catch (IOException e) {
             throw new StartException(
                     "The admin listener cannot bind " + listener + ": " + e.getMessage()
-                            + ". Free the port, set admin.listener to another one, or leave it unset to have a free port "
-                            + "taken.",
+                            + ". Free the port, set admin.listener to another one, or leave it unset to have a free"
+                            + " port taken.",
                     e);
         }
     }
@@ -159,7 +169,7 @@ public final class AdminServer implements AutoCloseable {
     ///
     /// @param calls how it asks others; the caller closes it
     public void observe(NodeView node, BrokerCalls calls, String version) {
-        observed.set(new Api(node, calls, metrics.rates(), version));
+        observed.set(new Observed(new Api(node, calls, metrics.rates(), version), node.operators()));
     }
 
     public int port() {
@@ -174,31 +184,83 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void serve(HttpExchange exchange) throws IOException {
+        // Closed last, so that a failure is answered, too.
         try (exchange) {
-            exchange.getResponseHeaders().putAll(ALWAYS);
-            String path = exchange.getRequestURI().getPath();
-            switch (access.verdict(Api.isOpen(path), headers(exchange))) {
-                case ALLOWED -> allowed(exchange, path);
-                case OTHER_NAME -> fail(exchange, FORBIDDEN, "this interface is for this machine only");
-                case OTHER_SITE -> fail(exchange, FORBIDDEN, "a page from elsewhere has no business here");
-                case NOT_FROM_OUTSIDE ->
-                    fail(
-                            exchange,
-                            FORBIDDEN,
-                            "beyond loopback only health and metrics are shown; set admin.token to have the rest behind a"
-                                    + " login");
-                case NO_TOKEN -> {
-                    exchange.getResponseHeaders().set("WWW-Authenticate", LOGIN);
-                    fail(exchange, UNAUTHORIZED, "log in: any name, and admin.token as the password");
+            try {
+                decide(exchange);
+            } catch (RuntimeException e) {
+                LOG.error(
+                        "an admin request failed path={}",
+                        exchange.getRequestURI().getPath(),
+                        e);
+                if (exchange.getResponseCode() < 0) {
+                    fail(exchange, FAILED, "this request failed; the node's log says why");
                 }
             }
-        } catch (RuntimeException e) {
-            LOG.error(
-                    "an admin request failed path={}", exchange.getRequestURI().getPath(), e);
-            if (exchange.getResponseCode() < 0) {
-                fail(exchange, FAILED, "this request failed; the node's log says why");
+        }
+    }
+
+    private void decide(HttpExchange exchange) throws IOException {
+        exchange.getResponseHeaders().putAll(ALWAYS);
+        String path = exchange.getRequestURI().getPath();
+        Access.Headers headers = headers(exchange);
+        Observed node = observed.get();
+        switch (access.verdict(Api.isOpen(path), headers)) {
+            case ALLOWED -> allowed(exchange, path, node, Rights.ALL);
+            case ANONYMOUS ->
+                allowed(exchange, path, node, node == null ? Rights.ALL : rights(exchange, node, LoginState.ANONYMOUS));
+            case USER -> login(exchange, path, node, Objects.requireNonNull(headers.login()));
+            case OTHER_NAME -> fail(exchange, FORBIDDEN, "this interface is for this machine only");
+            case OTHER_SITE -> fail(exchange, FORBIDDEN, "a page from elsewhere has no business here");
+            case NOT_FROM_OUTSIDE ->
+                fail(
+                        exchange,
+                        FORBIDDEN,
+                        "beyond loopback only health and metrics are shown; set admin.token to have the rest"
+                                + " behind a login");
+            case NO_LOGIN -> askForLogin(exchange);
+        }
+    }
+
+    private void login(HttpExchange exchange, String path, @Nullable Observed node, Access.Login login)
+            throws IOException {
+        if (node == null) {
+            fail(exchange, UNAVAILABLE, "the node is starting, and does not know its users yet");
+            return;
+        }
+        switch (node.operators().login(login.user(), login.password(), address(exchange))) {
+            case PasswordLogin.Outcome.Accepted(String principal) ->
+                allowed(exchange, path, node, rights(exchange, node, principal));
+            case PasswordLogin.Outcome.Refused() -> askForLogin(exchange);
+            case PasswordLogin.Outcome.TooManyGuesses() -> {
+                exchange.getResponseHeaders().set("Retry-After", "1");
+                fail(exchange, TOO_MANY, "too many wrong passwords; this one was not looked at");
             }
         }
+    }
+
+    private void askForLogin(HttpExchange exchange) throws IOException {
+        exchange.getResponseHeaders().set("WWW-Authenticate", LOGIN);
+        fail(
+                exchange,
+                UNAUTHORIZED,
+                access.users()
+                        ? "log in as a user of this node's listeners"
+                                + (access.token().isEmpty() ? "" : ", or with admin.token as the password")
+                        : "log in: any name, and admin.token as the password");
+    }
+
+    private static Rights rights(HttpExchange exchange, Observed node, String principal) {
+        return node.operators()
+                .rights(
+                        principal,
+                        address(exchange),
+                        MoldauKeys.ADMIN_LISTENER.name(),
+                        "HTTP " + exchange.getRequestMethod());
+    }
+
+    private static String address(HttpExchange exchange) {
+        return exchange.getRemoteAddress().getAddress().getHostAddress();
     }
 
     private static Access.Headers headers(HttpExchange exchange) {
@@ -210,7 +272,8 @@ public final class AdminServer implements AutoCloseable {
                 headers.getFirst("Sec-Fetch-Mode"));
     }
 
-    private void allowed(HttpExchange exchange, String path) throws IOException {
+    private void allowed(HttpExchange exchange, String path, @Nullable Observed node, Rights rights)
+            throws IOException {
         if (!Set.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
             exchange.getResponseHeaders().set("Allow", "GET, HEAD");
             fail(exchange, NOT_ALLOWED, "only GET is served here");
@@ -225,16 +288,15 @@ public final class AdminServer implements AutoCloseable {
                 if (file != null) {
                     file(exchange, file);
                 } else {
-                    answer(exchange, path);
+                    answer(exchange, path, node, rights);
                 }
             }
         }
     }
 
-    private void answer(HttpExchange exchange, String path) throws IOException {
-        Api api = observed.get();
-        if (api == null) {
-            Answers.Ready not = new Answers.Ready(false, List.of("the node is starting"));
+    private void answer(HttpExchange exchange, String path, @Nullable Observed node, Rights rights) throws IOException {
+        if (node == null) {
+            Answers.Ready not = new Answers.Ready(false, List.of("the node is starting"), List.of());
             json(exchange, UNAVAILABLE, path.equals(Api.READY) ? not : new Answers.Failure("the node is starting"));
             return;
         }
@@ -244,9 +306,11 @@ public final class AdminServer implements AutoCloseable {
             if (!mine) {
                 throw new Refusal(UNAVAILABLE, "others are asking; this node answers " + ANSWERS + " at a time");
             }
-            Object answer = api.answer(
-                    exchange.getRequestURI().getRawPath(),
-                    exchange.getRequestURI().getRawQuery());
+            Object answer = node.api()
+                    .answer(
+                            exchange.getRequestURI().getRawPath(),
+                            exchange.getRequestURI().getRawQuery(),
+                            rights);
             if (answer instanceof Api.Not(Object what)) {
                 json(exchange, UNAVAILABLE, what);
             } else {

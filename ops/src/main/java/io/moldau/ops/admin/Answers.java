@@ -11,7 +11,8 @@ final class Answers {
 
     record Live(boolean live) {}
 
-    record Ready(boolean ready, List<String> reasons) {}
+    /// @param limits what it cannot do although it serves
+    record Ready(boolean ready, List<String> reasons, List<String> limits) {}
 
     record Safe(boolean safeToStop, List<String> reasons, int blockedPartitions, boolean quorumBlocked) {}
 

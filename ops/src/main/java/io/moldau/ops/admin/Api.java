@@ -1,6 +1,9 @@
 package io.moldau.ops.admin;
 
 import io.moldau.broker.NodeView;
+import io.moldau.broker.request.Rights;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.ops.metrics.LiveRates;
 import io.moldau.ops.state.BrokerCalls;
 import io.moldau.ops.state.ClusterGroups;
@@ -40,28 +43,36 @@ final class Api {
         var why = new WhyAnswers(node, observation, groups, new ClusterPicture(node, calls), leaders);
         var configs = new ConfigAnswers(node);
         var records = new RecordAnswers(node, leaders);
-        routes.add(READY, asked -> {
+        routes.add(READY, Need.NOTHING, asked -> {
                     Answers.Ready ready = observation.ready();
                     return ready.ready() ? ready : new Not(ready);
                 })
-                .add(SAFE_TO_STOP, asked -> {
+                .add(SAFE_TO_STOP, Need.NOTHING, asked -> {
                     Answers.Safe safe = observation.safeToStop();
                     return safe.safeToStop() ? safe : new Not(safe);
                 })
-                .add("/api/v1/cluster", asked -> observation.cluster())
-                .add("/api/v1/findings", asked -> why.cluster())
-                .add("/api/v1/rates", asked -> rates.rates())
-                .add("/api/v1/quorum", asked -> answered(observation.quorum()))
-                .add("/api/v1/brokers", asked -> observation.brokers())
-                .add("/api/v1/brokers/{broker}/configs", asked -> configs.ofBroker(asked.numberNamed("broker")))
-                .add("/api/v1/brokers/{broker}/why", asked -> why.broker(asked.numberNamed("broker")))
-                .add("/api/v1/topics", asked -> {
+                .add("/api/v1/cluster", Need.cluster(AclOperation.DESCRIBE), asked -> observation.cluster())
+                .add("/api/v1/findings", Need.cluster(AclOperation.DESCRIBE), asked -> why.cluster())
+                .add("/api/v1/rates", Need.cluster(AclOperation.DESCRIBE), asked -> rates.rates())
+                .add("/api/v1/quorum", Need.cluster(AclOperation.DESCRIBE), asked -> answered(observation.quorum()))
+                .add("/api/v1/brokers", Need.cluster(AclOperation.DESCRIBE), asked -> observation.brokers())
+                .add(
+                        "/api/v1/brokers/{broker}/configs",
+                        Need.cluster(AclOperation.DESCRIBE_CONFIGS),
+                        asked -> configs.ofBroker(asked.numberNamed("broker")))
+                .add(
+                        "/api/v1/brokers/{broker}/why",
+                        Need.cluster(AclOperation.DESCRIBE),
+                        asked -> why.broker(asked.numberNamed("broker")))
+                .add("/api/v1/topics", Need.NOTHING, asked -> {
                     asked.only("name", "limit");
                     String part = asked.text("name");
                     return observation.topics(
-                            part == null ? "" : part, asked.number("limit", USUAL_TOPICS, 1, MOST_TOPICS));
+                            part == null ? "" : part,
+                            asked.number("limit", USUAL_TOPICS, 1, MOST_TOPICS),
+                            topic -> asked.rights().may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
                 })
-                .add("/api/v1/topics/{topic}", asked -> {
+                .add("/api/v1/topics/{topic}", Need.topic(AclOperation.DESCRIBE), asked -> {
                     asked.only("from", "limit");
                     return observation.topic(
                             asked.named("topic"),
@@ -70,21 +81,43 @@ final class Api {
                 })
                 .add(
                         "/api/v1/topics/{topic}/configs",
+                        Need.topic(AclOperation.DESCRIBE_CONFIGS),
                         asked -> configs.ofTopic(
                                 observation.existing(asked.named("topic")).name()))
                 .add(
                         "/api/v1/topics/{topic}/find",
+                        Need.topic(AclOperation.READ),
                         asked -> records.find(observation.existing(asked.named("topic")), asked))
                 .add(
                         "/api/v1/topics/{topic}/partitions/{partition}/records",
+                        Need.topic(AclOperation.READ),
                         asked -> records.page(observation.existing(asked.named("topic")), asked))
                 .add(
                         "/api/v1/topics/{topic}/partitions/{partition}/why",
+                        Need.topic(AclOperation.DESCRIBE),
                         asked -> why.partition(
                                 observation.existing(asked.named("topic")), asked.numberNamed("partition")))
-                .add("/api/v1/groups", asked -> groups.list())
-                .add("/api/v1/groups/{group}", asked -> groups.one(asked.named("group")))
-                .add("/api/v1/groups/{group}/why", asked -> why.group(asked.named("group")));
+                .add(
+                        "/api/v1/topics/{topic}/partitions/{partition}/replica/why",
+                        Need.topic(AclOperation.DESCRIBE),
+                        asked ->
+                                why.replica(observation.existing(asked.named("topic")), asked.numberNamed("partition")))
+                .add(
+                        "/api/v1/groups",
+                        Need.NOTHING,
+                        asked -> groups.list(
+                                asked.rights().mayCluster(AclOperation.DESCRIBE)
+                                        ? group -> true
+                                        : group ->
+                                                asked.rights().may(AclOperation.DESCRIBE, ResourceType.GROUP, group)))
+                .add(
+                        "/api/v1/groups/{group}",
+                        Need.group(AclOperation.DESCRIBE),
+                        asked -> groups.one(asked.named("group")))
+                .add(
+                        "/api/v1/groups/{group}/why",
+                        Need.group(AclOperation.DESCRIBE),
+                        asked -> why.group(asked.named("group")));
     }
 
     private static Object answered(Answers.@Nullable QuorumAnswer quorum) {
@@ -107,12 +140,13 @@ final class Api {
     ///
     /// @param rawPath still encoded
     /// @param rawQuery the same; null if there is none
+    /// @param rights of whoever asks
     /// @throws Refusal if there is no answer
-    Object answer(String rawPath, @Nullable String rawQuery) {
-        Routes.Match match = routes.find(rawPath, rawQuery);
+    Object answer(String rawPath, @Nullable String rawQuery, Rights rights) {
+        Routes.Match match = routes.find(rawPath, rawQuery, rights);
         if (match == null) {
             throw new Refusal(404, "there is nothing at " + rawPath + "; " + DESCRIPTION + " says what there is");
         }
-        return match.handler().answer(match.parameters());
+        return match.answer();
     }
 }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Answers questions about groups. Thread-safe.
@@ -26,11 +27,15 @@ final class GroupAnswers {
         return groups == null ? NONE : groups.report();
     }
 
-    Answers.Groups list() {
+    /// @param shown which of them whoever asks may see
+    Answers.Groups list(Predicate<String> shown) {
         ClusterGroups.Report report = report();
         return new Answers.Groups(
                 report.atMs(),
-                report.groups().stream().map(GroupAnswers::summary).toList(),
+                report.groups().stream()
+                        .filter(entry -> shown.test(entry.group().id()))
+                        .map(GroupAnswers::summary)
+                        .toList(),
                 report.leftOff(),
                 report.loadingShards(),
                 report.silent());

@@ -8,6 +8,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.LogView;
 import io.moldau.log.dir.LogRecovery;
+import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClusterImage;
@@ -33,6 +34,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Answers questions about the cluster and this node from what the node knows. Every method may take as long as the
@@ -60,7 +63,8 @@ final class Observation {
             reasons.add(
                     node.broker() == null
                             ? "the controller has not joined its quorum"
-                            : "the broker is fenced: it has not caught up with the metadata, or has lost its controller");
+                            : "the broker is fenced: it has not caught up with the metadata, or has lost its"
+                                    + " controller");
         }
         NodeView.Broker broker = node.broker();
         if (broker != null && node.isRecovering()) {
@@ -69,7 +73,13 @@ final class Observation {
                     + " logs are still to be checked after a crash, " + progress.bytesLeft() + " of " + progress.bytes()
                     + " bytes; all others are served");
         }
-        return new Answers.Ready(reasons.isEmpty(), reasons);
+        // A node that only refuses records serves readers and groups, and is the one where space is to be made: nobody
+        // is helped by taking it away.
+        List<String> limits = node.spaces().get().stream()
+                .map(DirectorySpace::trouble)
+                .flatMap(Stream::ofNullable)
+                .toList();
+        return new Answers.Ready(reasons.isEmpty(), reasons, limits);
     }
 
     Answers.Safe safeToStop() {
@@ -215,10 +225,11 @@ final class Observation {
     }
 
     /// @param part of the names of the topics that are wanted
-    Answers.Topics topics(String part, int limit) {
+    /// @param shown which of them whoever asks may see
+    Answers.Topics topics(String part, int limit, Predicate<String> shown) {
         MetadataImage image = node.image().get();
         List<TopicImage> matching = image.topics().topics().stream()
-                .filter(topic -> topic.name().contains(part))
+                .filter(topic -> topic.name().contains(part) && shown.test(topic.name()))
                 .toList();
         return new Answers.Topics(
                 matching.stream()

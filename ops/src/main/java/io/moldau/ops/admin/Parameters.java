@@ -1,12 +1,15 @@
 package io.moldau.ops.admin;
 
+import io.moldau.broker.request.Rights;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What the path and the query of a request say. Whatever is not as it has to be is a [Refusal].
-record Parameters(Map<String, String> path, Map<String, String> query) {
+///
+/// @param rights of whoever asks
+record Parameters(Map<String, String> path, Map<String, String> query, Rights rights) {
 
     /// A part of the path.
     String named(String name) {

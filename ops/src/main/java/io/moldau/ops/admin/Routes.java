@@ -1,5 +1,6 @@
 package io.moldau.ops.admin;
 
+import io.moldau.broker.request.Rights;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,15 +20,24 @@ final class Routes {
         Object answer(Parameters parameters);
     }
 
-    /// Whoever answers, and what the path and the query say.
-    record Match(Handler handler, Parameters parameters) {}
+    /// What answers, and what the path and the query say.
+    record Match(Route route, Parameters parameters) {
 
-    private record Route(List<String> segments, Handler handler) {}
+        /// @throws Refusal if there is no answer, also for want of the right to it
+        Object answer() {
+            route.need().demand(parameters, parameters.rights());
+            return route.handler().answer(parameters);
+        }
+    }
+
+    /// What answers one template.
+    record Route(List<String> segments, Need need, Handler handler) {}
 
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
-    Routes add(String template, Handler handler) {
-        routes.put(template, new Route(List.of(template.substring(1).split("/", -1)), handler));
+    /// @param need what it takes to be answered
+    Routes add(String template, Need need, Handler handler) {
+        routes.put(template, new Route(List.of(template.substring(1).split("/", -1)), need, handler));
         return this;
     }
 
@@ -37,13 +47,14 @@ final class Routes {
 
     /// @param rawPath still encoded
     /// @param rawQuery the same; null if there is none
+    /// @param rights of whoever asks
     @Nullable
-    Match find(String rawPath, @Nullable String rawQuery) {
+    Match find(String rawPath, @Nullable String rawQuery, Rights rights) {
         List<String> asked = List.of(rawPath.substring(1).split("/", -1));
         for (Route route : routes.values()) {
             Map<String, String> values = match(route.segments(), asked);
             if (values != null) {
-                return new Match(route.handler(), new Parameters(values, query(rawQuery)));
+                return new Match(route, new Parameters(values, query(rawQuery), rights));
             }
         }
         return null;

@@ -39,6 +39,7 @@ final class WhyAnswers {
     private final GroupAnswers groups;
     private final ClusterPicture pictures;
     private final LeaderReads leaders;
+    private final ReplicaAnswers replicas;
 
     private Answers.@Nullable Findings last;
     private long lastNanos;
@@ -50,6 +51,7 @@ final class WhyAnswers {
         this.groups = groups;
         this.pictures = pictures;
         this.leaders = leaders;
+        this.replicas = new ReplicaAnswers(node);
     }
 
     /// Everything that is wrong with the cluster.
@@ -95,16 +97,14 @@ final class WhyAnswers {
         var partition = new TopicPartition(topic.name(), id);
         List<Finding> findings = new ArrayList<>();
         findings.add(Explanation.partition(picture, partition, Set.of(topic.name())));
-        var broker = node.broker();
-        var uncleanable = broker == null ? null : broker.logs().cleaner().uncleanable(partition);
-        if (uncleanable != null) {
-            findings.add(Explanation.uncleanable(
-                    partition,
-                    uncleanable.failures(),
-                    uncleanable.retryAtMs() - node.time().milliseconds(),
-                    uncleanable.reason()));
-        }
+        findings.addAll(replicas.findings(partition));
         return answer("partition " + partition, findings);
+    }
+
+    /// What only this node knows of a partition, by its own replica.
+    Answers.Findings replica(TopicImage topic, int id) {
+        var partition = new TopicPartition(topic.name(), id);
+        return answer("partition " + partition + " on node " + node.config().nodeId(), replicas.findings(partition));
     }
 
     Answers.Findings broker(int id) {

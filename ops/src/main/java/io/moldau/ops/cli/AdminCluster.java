@@ -1,9 +1,10 @@
 package io.moldau.ops.cli;
 
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.space.SpaceMarks;
 import io.moldau.ops.report.GroupReport.Group;
-import io.moldau.ops.report.GroupReport.Member;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
 import io.moldau.ops.report.Picture.Partition;
@@ -32,7 +33,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
@@ -53,8 +53,6 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
@@ -70,8 +68,8 @@ final class AdminCluster implements Cluster {
     private static final AdminCalls.Feature NO_ACLS = new AdminCalls.Feature(
             "The nodes at %s keep no access rights (ACLs), since they have no authorizer: they do not serve what %s"
                     + " needs.",
-            "Everybody who reaches a listener may do everything there: bind it to an address that only friends reach, or"
-                    + " use brokers with an authorizer (authorizer.class.name).");
+            "Everybody who reaches a listener may do everything there: bind it to an address that only friends reach,"
+                    + " or use brokers with an authorizer (authorizer.class.name).");
     private static final AdminCalls.Feature NO_USERS = new AdminCalls.Feature(
             "The nodes at %s keep no SCRAM credentials: they do not serve what %s needs.",
             "Everybody who reaches a listener is let in: bind it to an address that only friends reach, or use brokers"
@@ -79,10 +77,12 @@ final class AdminCluster implements Cluster {
 
     private final Admin admin;
     private final AdminCalls calls;
+    private final AdminGroups groups;
 
     private AdminCluster(Admin admin, AdminCalls calls) {
         this.admin = admin;
         this.calls = calls;
+        this.groups = new AdminGroups(admin, calls);
     }
 
     /// @throws ToolException if the properties are no client's properties
@@ -162,11 +162,11 @@ final class AdminCluster implements Cluster {
         return new org.apache.kafka.common.Uuid(id.mostSignificantBits(), id.leastSignificantBits());
     }
 
-    private static TopicPartition ours(org.apache.kafka.common.TopicPartition partition) {
+    static TopicPartition ours(org.apache.kafka.common.TopicPartition partition) {
         return new TopicPartition(partition.topic(), partition.partition());
     }
 
-    private static org.apache.kafka.common.TopicPartition theirs(TopicPartition partition) {
+    static org.apache.kafka.common.TopicPartition theirs(TopicPartition partition) {
         return new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition());
     }
 
@@ -204,11 +204,25 @@ final class AdminCluster implements Cluster {
                 ? List.of()
                 : dirs.entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
-                        .map(entry -> logDir(entry.getKey(), entry.getValue()))
+                        .map(entry -> logDir(broker, entry.getKey(), entry.getValue()))
                         .toList();
     }
 
-    private static LogDir logDir(String path, LogDirDescription dir) {
+    /// Asks for the mark only where there is little left: most have plenty, and Apache Kafka has none.
+    private boolean isFull(int broker, long totalBytes, long usableBytes) {
+        if (totalBytes <= 0 || usableBytes < 0 || usableBytes > totalBytes / 10) {
+            return false;
+        }
+        return configs(new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker))).stream()
+                .filter(setting -> setting.name().equals(MoldauKeys.STORAGE_FULL_BYTES.name()))
+                .map(Setting::value)
+                .anyMatch(value -> value != null
+                        && usableBytes
+                                < SpaceMarks.of(-1, Long.parseLong(value), -1, totalBytes)
+                                        .fullBytes());
+    }
+
+    private LogDir logDir(int broker, String path, LogDirDescription dir) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         dir.replicaInfos().forEach((partition, replica) -> sizes.put(ours(partition), replica.size()));
         return new LogDir(
@@ -216,6 +230,7 @@ final class AdminCluster implements Cluster {
                 dir.error() == null ? "" : String.valueOf(dir.error().getMessage()),
                 dir.totalBytes().orElse(-1),
                 dir.usableBytes().orElse(-1),
+                isFull(broker, dir.totalBytes().orElse(-1), dir.usableBytes().orElse(-1)),
                 sizes);
     }
 
@@ -349,65 +364,22 @@ final class AdminCluster implements Cluster {
 
     @Override
     public List<GroupName> groups() {
-        return calls.get("the list of groups", admin.listGroups().all()).stream()
-                .map(group -> new GroupName(
-                        group.groupId(),
-                        group.type()
-                                .map(type -> type.toString().toLowerCase(Locale.ROOT))
-                                .orElse(""),
-                        group.protocol(),
-                        group.groupState().map(GroupState::toString).orElse("")))
-                .sorted(Comparator.comparing(GroupName::id))
-                .toList();
+        return groups.all();
     }
 
     @Override
     public Group group(String id) {
-        ConsumerGroupDescription group = calls.get(
-                "the description of group " + id,
-                required(admin.describeConsumerGroups(List.of(id)).describedGroups(), id));
-        Map<TopicPartition, Long> committed = new HashMap<>();
-        calls.get(
-                        "the committed offsets of group " + id,
-                        admin.listConsumerGroupOffsets(id).partitionsToOffsetAndMetadata())
-                .forEach((partition, offset) -> {
-                    if (offset != null) {
-                        committed.put(ours(partition), offset.offset());
-                    }
-                });
-        return new Group(
-                id,
-                group.type().toString().toLowerCase(Locale.ROOT),
-                group.groupState().toString(),
-                group.partitionAssignor(),
-                group.coordinator() == null ? -1 : group.coordinator().id(),
-                group.members().stream()
-                        .map(member -> new Member(
-                                member.consumerId(),
-                                member.clientId(),
-                                member.host(),
-                                member.assignment().topicPartitions().stream()
-                                        .map(AdminCluster::ours)
-                                        .collect(Collectors.toSet())))
-                        .sorted(Comparator.comparing(Member::id))
-                        .toList(),
-                committed);
+        return groups.one(id);
     }
 
     @Override
     public void deleteGroup(String id) {
-        calls.get(
-                "the deletion of group " + id,
-                admin.deleteConsumerGroups(List.of(id)).all());
+        groups.delete(id);
     }
 
     @Override
     public void commit(String group, Map<TopicPartition, Long> offsets) {
-        Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> wanted = new HashMap<>();
-        offsets.forEach((partition, offset) -> wanted.put(theirs(partition), new OffsetAndMetadata(offset)));
-        calls.get(
-                "the change of the offsets of group " + group,
-                admin.alterConsumerGroupOffsets(group, wanted).all());
+        groups.move(group, offsets);
     }
 
     @Override

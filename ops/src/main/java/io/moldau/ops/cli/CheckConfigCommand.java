@@ -1,10 +1,13 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.net.TlsContexts;
+import io.moldau.broker.sasl.kerberos.KerberosMechanism;
 import io.moldau.ops.NodeSettings;
 import io.moldau.ops.UsageException;
 import io.moldau.ops.report.Words;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,11 @@ final class CheckConfigCommand implements Callable<Integer> {
             settings = NodeSettings.of(
                     Optional.ofNullable(file), overrides, context.machine().environment());
             findings = NodeConfig.findings(settings);
+            if (findings.isEmpty()) {
+                var config = NodeConfig.fromProperties(settings);
+                findings = new ArrayList<>(TlsContexts.findings(config));
+                findings.addAll(KerberosMechanism.findings(config));
+            }
         } catch (UsageException e) {
             settings = Map.of();
             findings = List.of(String.valueOf(e.getMessage()));

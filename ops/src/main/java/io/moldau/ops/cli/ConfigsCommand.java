@@ -18,10 +18,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "configs",
         description = {
-            "Shows and changes settings of topics, of brokers, and of groups, and log levels, while they run.",
+            "Shows and changes settings of topics, of brokers, and of groups, log levels, and which metrics clients push,"
+                    + " while they run.",
             "",
             "'broker default' means all brokers. 'logger ID' are the log levels of a broker: the name of a logger or of a"
-                    + " package, and TRACE, DEBUG, INFO, WARN, ERROR or FATAL; they hold until the broker is restarted."
+                    + " package, and TRACE, DEBUG, INFO, WARN, ERROR or FATAL; they hold until the broker is restarted.",
+            "'clients NAME' is a subscription to metrics of clients (KIP-714); the name is yours to choose."
         },
         footer = {
             "",
@@ -31,7 +33,8 @@ import picocli.CommandLine.Parameters;
             "  moldau configs set topic orders retention.ms=86400000",
             "  moldau configs unset topic orders retention.ms",
             "  moldau configs set broker default log.retention.ms=86400000",
-            "  moldau configs set logger 1 io.moldau.broker.net=DEBUG"
+            "  moldau configs set logger 1 io.moldau.broker.net=DEBUG",
+            "  moldau configs set clients apps metrics=org.apache.kafka.producer. interval.ms=60000 match=client_id=app-.*"
         })
 final class ConfigsCommand {
 
@@ -40,6 +43,7 @@ final class ConfigsCommand {
         topic(ConfigResource.Type.TOPIC),
         broker(ConfigResource.Type.BROKER),
         group(ConfigResource.Type.GROUP),
+        clients(ConfigResource.Type.CLIENT_METRICS),
         logger(ConfigResource.Type.BROKER_LOGGER);
 
         private final ConfigResource.Type type;
@@ -59,7 +63,10 @@ final class ConfigsCommand {
         @Parameters(index = "0", paramLabel = "KIND", description = "One of: ${COMPLETION-CANDIDATES}.")
         private Kind kind = Kind.topic;
 
-        @Parameters(index = "1", paramLabel = "NAME", description = "The topic, the broker's id, or the group.")
+        @Parameters(
+                index = "1",
+                paramLabel = "NAME",
+                description = "The topic, the broker's id, the group, or the subscription.")
         private String name = "";
 
         OfResource(ToolContext context) {

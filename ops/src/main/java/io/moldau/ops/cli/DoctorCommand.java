@@ -42,8 +42,6 @@ import picocli.CommandLine.Option;
         })
 final class DoctorCommand extends ClusterCommand {
 
-    private static final URI USUAL = URI.create("http://127.0.0.1:9644");
-
     /// Of groups without members their lag is looked at; of so many at most.
     private static final int MOST_GROUPS = 500;
 
@@ -127,8 +125,9 @@ final class DoctorCommand extends ClusterCommand {
     private List<Finding> nodes() {
         List<Finding> findings = new ArrayList<>();
         List<Diagnosis.NodeAnswer> answers = new ArrayList<>();
-        for (URI node : nodes.isEmpty() ? List.of(USUAL) : nodes) {
-            Machine.Answer ready = context().machine().get(node.resolve("/ready"));
+        var asked = new AskedNodes(context().machine(), options().properties(), nodes);
+        for (URI node : asked.all()) {
+            Machine.Answer ready = asked.ask(node, "/ready");
             long nowMs = context().time().milliseconds();
             if (ready.status() == 0) {
                 if (!nodes.isEmpty()) {
@@ -139,8 +138,11 @@ final class DoctorCommand extends ClusterCommand {
                 }
                 continue;
             }
-            var metrics = new Scraped(
-                    context().machine().get(node.resolve("/metrics")).body());
+            if (AskedNodes.isRefused(ready)) {
+                findings.add(asked.refused(node, "say how it is", ready));
+                continue;
+            }
+            var metrics = new Scraped(asked.ask(node, "/metrics").body());
             OptionalDouble clock = metrics.value("moldau_node_time_seconds");
             long ahead = clock.isPresent()
                     ? Math.round(clock.getAsDouble() * 1000) - context().time().milliseconds()

@@ -14,6 +14,7 @@ import io.moldau.ops.report.TransactionExplanation;
 import io.moldau.ops.report.TransactionExplanation.Held;
 import io.moldau.ops.report.TransactionExplanation.OpenProducer;
 import io.moldau.ops.report.TransactionExplanation.Transaction;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,8 +36,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description =
-                "Says why a partition, a group, a broker or a transaction is as it is, and what an error of a client means,"
-                        + " down to a cause one can do something about.",
+                "Says why a partition, a group, a broker or a transaction is as it is, and what an error of a client"
+                        + " means, down to a cause one can do something about.",
         footer = {
             "",
             "Examples:",
@@ -58,9 +59,30 @@ final class ExplainCommand {
     /// `moldau explain partition`
     @Command(
             name = "partition",
-            description = "Why a partition is offline, takes no writes, or is under-replicated.",
-            footer = {"", "Examples:", "  moldau explain partition orders-3"})
+            description = {
+                "Why a partition is offline, takes no writes, or is under-replicated.",
+                "",
+                "Of the nodes whose admin listener is named, or is at its usual place, also what only they know of"
+                        + " their replica: that its log is damaged or cannot be compacted, that it moves between log"
+                        + " directories, and what keeps old records.",
+                "",
+                "Where a node wants a login for that, it gets the user and password (PLAIN or SCRAM) or the"
+                        + " admin.token of --command-config, but not by plain HTTP to another machine."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  moldau explain partition orders-3",
+                "  moldau explain partition orders-3 -b broker1:9092 --node http://127.0.0.1:9644"
+            })
     static final class OfPartition extends ClusterCommand {
+
+        @Option(
+                names = "--node",
+                paramLabel = "URL",
+                description = "The admin listener of a node; may be repeated (default: http://127.0.0.1:9644, if it"
+                        + " answers).")
+        private List<URI> nodes = List.of();
 
         @Parameters(paramLabel = "TOPIC-N", description = "Topic and number, such as orders-3.")
         private String partition = "";
@@ -74,7 +96,11 @@ final class ExplainCommand {
             TopicPartition asked = Given.partition(partition);
             Set<String> names = cluster.topicNames();
             Picture picture = Pictures.of(cluster, names.contains(asked.topic()) ? List.of(asked.topic()) : List.of());
-            explain(this, "partition " + asked, List.of(Explanation.partition(picture, asked, names)));
+            List<Finding> findings = new ArrayList<>(List.of(Explanation.partition(picture, asked, names)));
+            if (names.contains(asked.topic())) {
+                findings.addAll(new AskedNodes(context().machine(), options().properties(), nodes).replicas(asked));
+            }
+            explain(this, "partition " + asked, findings);
             return DONE;
         }
     }

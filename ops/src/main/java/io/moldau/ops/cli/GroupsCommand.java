@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
 /// `moldau groups`: who reads what, and how far each group is.
 @Command(
         name = "groups",
-        description = "Lists and describes consumer groups, deletes them, and moves the offsets they stand at.",
+        description =
+                "Lists and describes consumer and share groups, deletes them, and moves the offsets they stand at.",
         footer = {
             "",
             "Examples:",
@@ -74,7 +75,8 @@ final class GroupsCommand {
             description = {
                 "Shows members of groups and how far each is in every partition.",
                 "",
-                "LAG counts the records between the committed offset and the end. A partition that is offline has none."
+                "LAG counts the records between the committed offset and the end. A partition that is offline has none.",
+                "A share group has committed what comes before the first record that it is not done with."
             },
             footer = {"", "Examples:", "  moldau groups describe billing", "  moldau groups describe billing --members"
             })
@@ -313,6 +315,4 @@ final class GroupsCommand {
             return chosen;
         }
     }
-
-    /// For tables.
 }

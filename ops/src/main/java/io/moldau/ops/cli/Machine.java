@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Properties;
 
 /// The machine a command runs on, and what is reached from it without a Kafka client.
 interface Machine {
@@ -21,7 +22,14 @@ interface Machine {
     /// @param headers by their names in small letters
     record Answer(int status, String body, Map<String, String> headers) {}
 
-    Answer get(URI uri);
+    /// Asks as nobody, and trusts whom the JVM trusts.
+    default Answer get(URI uri) {
+        return get(uri, "", new Properties());
+    }
+
+    /// @param authorization the header that says who asks; empty for nobody
+    /// @param client properties of Kafka's client; those for TLS say whom to trust
+    Answer get(URI uri, String authorization, Properties client);
 
     /// The variables of this process.
     Map<String, String> environment();

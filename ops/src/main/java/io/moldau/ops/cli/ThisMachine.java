@@ -25,10 +25,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,11 +88,22 @@ final class ThisMachine implements Machine {
     }
 
     @Override
-    public Answer get(URI uri) {
-        try (var client = HttpClient.newBuilder().connectTimeout(ANSWER).build()) {
-            HttpResponse<String> answer = client.send(
-                    HttpRequest.newBuilder(uri).timeout(ANSWER).build(),
-                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+    public Answer get(URI uri, String authorization, Properties client) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ANSWER);
+        HttpRequest.Builder question = HttpRequest.newBuilder(uri).timeout(ANSWER);
+        if (!authorization.isEmpty()) {
+            question.header("Authorization", authorization);
+        }
+        try {
+            if ("https".equalsIgnoreCase(uri.getScheme()) && namesTrust(client)) {
+                builder.sslContext(context(client));
+            }
+        } catch (KafkaException e) {
+            return new Answer(0, "the properties for TLS cannot be used: " + e.getMessage(), Map.of());
+        }
+        try (HttpClient http = builder.build()) {
+            HttpResponse<String> answer =
+                    http.send(question.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
             Map<String, String> headers = new HashMap<>();
             answer.headers()
                     .map()
@@ -99,6 +115,18 @@ final class ThisMachine implements Machine {
             return new Answer(0, String.valueOf(e.getMessage()), Map.of());
         } catch (InterruptedException e) {
             throw interrupted();
+        }
+    }
+
+    private static boolean namesTrust(Properties client) {
+        return client.stringPropertyNames().stream().anyMatch(key -> key.startsWith("ssl.truststore."));
+    }
+
+    /// As Kafka's client reads them.
+    private static SSLContext context(Properties client) {
+        try (var factory = new DefaultSslEngineFactory()) {
+            factory.configure(new AdminClientConfig(client).values());
+            return factory.sslContext();
         }
     }
 

@@ -93,7 +93,8 @@ public final class Tool {
                 .addSubcommand(topics)
                 .addSubcommand(new ProduceCommand(context))
                 .addSubcommand(new ConsumeCommand(context))
-                .addSubcommand(new BenchCommand(context))
+                .addSubcommand(
+                        new CommandLine(new BenchCommand(context)).addSubcommand(new BenchCompareCommand(context)))
                 .addSubcommand(groups)
                 .addSubcommand(configs)
                 .addSubcommand(new BrokersCommand(context))

@@ -119,8 +119,8 @@ final class UsersCommand {
             description = {
                 "Gives a user a password, or another one.",
                 "",
-                "The password is the first line of --password-file, or of standard input. It is not sent: the cluster gets"
-                        + " what SCRAM derives from it."
+                "The password is the first line of --password-file, or of standard input. It is not sent: the cluster"
+                        + " gets what SCRAM derives from it."
             },
             footer = {
                 "",
@@ -177,7 +177,7 @@ final class UsersCommand {
     /// `moldau users remove`
     @Command(
             name = "remove",
-            description = "Takes a user's password away. Connections that are there stay until they end.",
+            description = "Takes a user's password away, and ends the connections that logged in with it.",
             footer = {
                 "",
                 "Examples:",

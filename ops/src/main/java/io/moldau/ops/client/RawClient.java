@@ -7,8 +7,8 @@ import io.moldau.wire.protocol.ByteBufferReadable;
 import io.moldau.wire.protocol.ByteBufferWritable;
 import io.moldau.wire.protocol.Message;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,7 +24,7 @@ public final class RawClient implements AutoCloseable {
     private final String purpose;
     private final Socket socket;
     private final DataInputStream in;
-    private final DataOutputStream out;
+    private final OutputStream out;
     private int correlationId;
 
     /// To a node of this machine.
@@ -40,7 +40,7 @@ public final class RawClient implements AutoCloseable {
         socket.setSoTimeout(ANSWER_TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
+        out = socket.getOutputStream();
     }
 
     /// Calls the API in its highest version.
@@ -57,9 +57,11 @@ public final class RawClient implements AutoCloseable {
         var frame = new ByteBufferWritable();
         header.write(frame, api.requestHeaderVersion(version));
         request.write(frame, version);
-        out.writeInt(frame.size());
-        out.write(frame.toByteArray());
-        out.flush();
+        // In one piece, as clients do: two would be two packets.
+        out.write(ByteBuffer.allocate(Integer.BYTES + frame.size())
+                .putInt(frame.size())
+                .put(frame.toByteArray())
+                .array());
 
         int size = in.readInt();
         if (size < 0 || size > LARGEST_ANSWER_BYTES) {

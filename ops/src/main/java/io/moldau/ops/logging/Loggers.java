@@ -19,9 +19,8 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/// All loggers of a process, and their levels. A logger without a level of its own has that of the nearest one above
-/// it,
-/// by the dots in its name. Thread-safe.
+/// All loggers of a process, and their levels. A logger without a level of its own has that of the nearest one
+/// above it, by the dots in its name. Thread-safe.
 public final class Loggers implements ILoggerFactory, LogLevels {
 
     /// Lets nothing through.

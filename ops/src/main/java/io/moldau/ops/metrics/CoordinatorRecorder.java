@@ -23,6 +23,8 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
     private final Histogram commits = new Histogram();
     private final LongAdder consumerRebalances = new LongAdder();
     private final LongAdder classicRebalances = new LongAdder();
+    private final LongAdder shareRebalances = new LongAdder();
+    private final LongAdder streamsRebalances = new LongAdder();
 
     @Override
     public void shardLoaded(TopicPartition partition, long recordCount, long nanos) {
@@ -62,6 +64,8 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
         switch (type) {
             case CONSUMER -> consumerRebalances.increment();
             case CLASSIC -> classicRebalances.increment();
+            case SHARE -> shareRebalances.increment();
+            case STREAMS -> streamsRebalances.increment();
         }
     }
 
@@ -78,5 +82,7 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
         into.add(Metrics.COORDINATOR_COMMIT_SECONDS, commits);
         into.add(Metrics.CONSUMER_GROUP_REBALANCES, consumerRebalances);
         into.add(Metrics.CLASSIC_GROUP_REBALANCES, classicRebalances);
+        into.add(Metrics.SHARE_GROUP_REBALANCES, shareRebalances);
+        into.add(Metrics.STREAMS_GROUP_REBALANCES, streamsRebalances);
     }
 }

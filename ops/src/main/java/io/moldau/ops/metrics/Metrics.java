@@ -17,6 +17,7 @@ final class Metrics {
     private static final String GROUP = "consumergroup";
     private static final String LISTENER = "listener";
     private static final String REQUEST = "request";
+    private static final String MECHANISM = "mechanism";
 
     /// A chapter of the documentation.
     record Area(String title, List<MetricDefinition> metrics) {}
@@ -46,8 +47,8 @@ final class Metrics {
             "moldau_scrape_seconds", "How long the scrape before this one took to collect, without writing it out.");
     static final MetricDefinition LEFT_OFF = gauge(
             "moldau_metrics_left_off",
-            "How many partitions, topics, groups or group_partitions have no metrics of their own, since the limits "
-                    + "`moldau.metrics.max.*` are reached.",
+            "How many partitions, topics, groups, group_partitions or quotas have no metrics of their own, since the"
+                    + " limits `moldau.metrics.max.*` are reached.",
             "what");
 
     static final MetricDefinition NODE_TIME = gauge(
@@ -55,8 +56,8 @@ final class Metrics {
             "The node's clock, in seconds since 1970, at the scrape: nodes that differ have clocks that differ.");
     static final MetricDefinition LISTENER_REACHED = gauge(
             "moldau_advertised_listener_reached",
-            "1 if the node found itself at the address it tells clients, 0 if clients will fail there; asked once, after "
-                    + "the start. The node's log says why.",
+            "1 if the node found itself at the address it tells clients, 0 if clients will fail there; asked once,"
+                    + " after the start. The node's log says why.",
             LISTENER);
 
     static {
@@ -78,9 +79,9 @@ final class Metrics {
             "error");
     static final MetricDefinition REQUEST_SECONDS = histogram(
             "moldau_request_duration_seconds",
-            "From the last byte of a request to its answer. Phase `handle`: until the handler had answered or left it to "
-                    + "later; `wait`: until that later answer (a long poll, acks=all); `send`: until it was its turn on the "
-                    + "connection and it was written; `total`: all three.",
+            "From the last byte of a request to its answer. Phase `handle`: until the handler had answered or left it"
+                    + " to later; `wait`: until that later answer (a long poll, acks=all); `send`: until it was its turn"
+                    + " on the connection and it was written; `total`: all three.",
             REQUEST,
             "phase");
     static final MetricDefinition REQUEST_BYTES =
@@ -91,6 +92,81 @@ final class Metrics {
         area("Requests", REQUESTS, REQUEST_ERRORS, REQUEST_SECONDS, REQUEST_BYTES, RESPONSE_BYTES);
     }
 
+    // ---- access
+
+    static final MetricDefinition ACCESS_DENIED = counter(
+            "moldau_access_denied_total",
+            "Requests, or parts of them, that the sender has no right to, by what they were about (topic, group,"
+                    + " cluster, transactional_id, user, delegation_token) and what was to be done. The logger"
+                    + " `moldau.audit` says who it was.",
+            "resource",
+            "operation");
+    static final MetricDefinition AUDIT_LOST = counter(
+            "moldau_audit_lost_total",
+            "Events that are missing in the audit trail, or in its topic, because more came than it could write.");
+
+    static {
+        area("Access", ACCESS_DENIED, AUDIT_LOST);
+    }
+
+    // ---- quotas
+
+    private static final String USER = "user";
+    private static final String CLIENT_ID = "client_id";
+
+    static final MetricDefinition PRODUCE_BYTE_RATE = gauge(
+            "kafka_server_produce_byte_rate",
+            "Bytes a second of Produce requests that count against a `producer_byte_rate`. Here and below `user` or "
+                    + "`client_id` is empty if the quota does not go by it.",
+            USER,
+            CLIENT_ID);
+    static final MetricDefinition PRODUCE_THROTTLE_TIME = gauge(
+            "kafka_server_produce_throttle_time",
+            "Milliseconds until those who share the quota may send more; 0 while it is not used up.",
+            USER,
+            CLIENT_ID);
+    static final MetricDefinition FETCH_BYTE_RATE = gauge(
+            "kafka_server_fetch_byte_rate",
+            "Bytes a second of Fetch responses that count against a `consumer_byte_rate`.",
+            USER,
+            CLIENT_ID);
+    static final MetricDefinition FETCH_THROTTLE_TIME =
+            gauge("kafka_server_fetch_throttle_time", "The same wait for more records.", USER, CLIENT_ID);
+    static final MetricDefinition REQUEST_TIME = gauge(
+            "kafka_server_request_request_time",
+            "Time of one thread spent on requests that count against a `request_percentage`, in percent.",
+            USER,
+            CLIENT_ID);
+    static final MetricDefinition REQUEST_THROTTLE_TIME =
+            gauge("kafka_server_request_throttle_time", "The same wait for any request.", USER, CLIENT_ID);
+    static final MetricDefinition QUOTA_LIMIT = gauge(
+            "moldau_client_quota_limit", "What the quota allows, bytes a second or percent.", "quota", USER, CLIENT_ID);
+    static final MetricDefinition QUOTA_THROTTLED = counter(
+            "moldau_client_throttled_total",
+            "How often a client was told to wait because the quota is used up.",
+            "quota",
+            USER,
+            CLIENT_ID);
+    static final MetricDefinition QUOTA_THROTTLED_SECONDS = counter(
+            "moldau_client_throttled_seconds_total", "For how long, all waits together.", "quota", USER, CLIENT_ID);
+    static final MetricDefinition QUOTAS_EXCEEDED =
+            gauge("moldau_client_quotas_exceeded", "Quotas that are used up now.");
+
+    static {
+        area(
+                "Quotas",
+                QUOTAS_EXCEEDED,
+                PRODUCE_BYTE_RATE,
+                PRODUCE_THROTTLE_TIME,
+                FETCH_BYTE_RATE,
+                FETCH_THROTTLE_TIME,
+                REQUEST_TIME,
+                REQUEST_THROTTLE_TIME,
+                QUOTA_LIMIT,
+                QUOTA_THROTTLED,
+                QUOTA_THROTTLED_SECONDS);
+    }
+
     // ---- connections and memory
 
     static final MetricDefinition CONNECTIONS =
@@ -99,17 +175,21 @@ final class Metrics {
             counter("kafka_server_socket_server_metrics_connection_creation_total", "Connections accepted.", LISTENER);
     static final MetricDefinition CONNECTIONS_CLOSED = counter(
             "kafka_server_socket_server_metrics_connection_close_total", "Of these, those that ended.", LISTENER);
-    static final MetricDefinition FAILED_LOGINS = counter(
-            "kafka_server_socket_server_metrics_failed_authentication_total",
-            "Steps of a login by SASL that were refused; as long as no listener takes SASL, all of them.");
+    static final MetricDefinition SESSIONS_ENDED = counter(
+            "kafka_server_socket_server_metrics_expired_connections_killed_count_total",
+            "Connections closed because their session had ended: not logged in again in time, or the user or token is"
+                    + " gone.",
+            LISTENER);
     static final MetricDefinition CONNECTIONS_DROPPED = counter(
             "moldau_connections_dropped_total",
-            "Connections this node refused or closed, by cause: `too_many_connections`, `idle`, `bad_request` and so on.",
+            "Connections this node refused or closed, by cause: `too_many_connections`, `idle`, `bad_request` and so"
+                    + " on.",
             LISTENER,
             "cause");
     static final MetricDefinition READING_PAUSED = gauge(
             "moldau_connections_reading_paused",
-            "Connections that are not read from now: too many open requests, too much unsent, or no request memory left.",
+            "Connections that are not read from now: too many open requests, too much unsent, no request memory"
+                    + " left, or a quota that is used up.",
             LISTENER);
     static final MetricDefinition READING_PAUSES =
             counter("moldau_connections_reading_pauses_total", "How often reading was paused.", LISTENER);
@@ -140,7 +220,7 @@ final class Metrics {
                 CONNECTIONS,
                 CONNECTIONS_OPENED,
                 CONNECTIONS_CLOSED,
-                FAILED_LOGINS,
+                SESSIONS_ENDED,
                 CONNECTIONS_DROPPED,
                 READING_PAUSED,
                 READING_PAUSES,
@@ -152,6 +232,60 @@ final class Metrics {
                 FETCH_SESSIONS,
                 FETCH_SESSION_EVICTIONS,
                 PRODUCE_WAITS);
+    }
+
+    // ---- certificates
+
+    static final MetricDefinition CERTIFICATE_EXPIRY = gauge(
+            "moldau_tls_certificate_expiry_time_seconds",
+            "When the listener's certificate ends, or the first of those that lead to its authority, in seconds since "
+                    + "1970.",
+            LISTENER);
+    static final MetricDefinition CERTIFICATE_REFUSED = gauge(
+            "moldau_tls_certificate_refused",
+            "1 while the files or settings name a certificate that cannot be used, and the one from before still is.",
+            LISTENER);
+    static final MetricDefinition CERTIFICATE_RENEWALS = counter(
+            "moldau_tls_certificate_renewals_total",
+            "How often new connections were given other keys or certificates, without a restart.",
+            LISTENER);
+
+    static {
+        area("Certificates", CERTIFICATE_EXPIRY, CERTIFICATE_REFUSED, CERTIFICATE_RENEWALS);
+    }
+
+    // ---- logins
+
+    static final MetricDefinition LOGINS = counter(
+            "kafka_server_socket_server_metrics_successful_authentication_total",
+            "Logins by SASL.",
+            LISTENER,
+            MECHANISM);
+    static final MetricDefinition FAILED_LOGINS = counter(
+            "kafka_server_socket_server_metrics_failed_authentication_total",
+            "Logins that were refused. Mechanism `none`: the listener takes no SASL; `unknown`: the mechanism is not"
+                    + " enabled; `Basic`: at the admin listener.",
+            LISTENER,
+            MECHANISM);
+    static final MetricDefinition LOGINS_AGAIN = counter(
+            "kafka_server_socket_server_metrics_successful_reauthentication_total",
+            "Logins on connections that had one before (`connections.max.reauth.ms`).",
+            LISTENER,
+            MECHANISM);
+    static final MetricDefinition FAILED_LOGINS_AGAIN = counter(
+            "kafka_server_socket_server_metrics_failed_reauthentication_total",
+            "Such that were refused.",
+            LISTENER,
+            MECHANISM);
+    static final MetricDefinition GUESSES_SLOWED = counter(
+            "moldau_logins_slowed_total",
+            "How often a login waited because of wrong passwords before it, for the same user or from the same"
+                    + " address: somebody guesses.",
+            LISTENER,
+            MECHANISM);
+
+    static {
+        area("Logins", LOGINS, FAILED_LOGINS, LOGINS_AGAIN, FAILED_LOGINS_AGAIN, GUESSES_SLOWED);
     }
 
     // ---- traffic
@@ -261,8 +395,8 @@ final class Metrics {
             gauge("moldau_log_directory_total_bytes", "Size of the disk where a data directory is.", "directory");
     static final MetricDefinition DIRECTORY_SPACE = gauge(
             "moldau_log_directory_space_level",
-            "Room in a data directory: 0 enough, 1 short (topics over their budget are refused), 2 full (records of "
-                    + "clients are refused).",
+            "Room in a data directory, or where the metadata log is: 0 enough, 1 short (topics over their budget are "
+                    + "refused), 2 full (records of clients are refused).",
             "directory");
     static final MetricDefinition DIRECTORY_RESERVE = gauge(
             "moldau_log_directory_space_reserved",
@@ -429,8 +563,8 @@ final class Metrics {
             gauge("kafka_topic_partitions", "Partitions of a topic; told by the leader of its partition 0.", TOPIC);
     static final MetricDefinition CURRENT_OFFSET = gauge(
             "kafka_topic_partition_current_offset",
-            "The high watermark: the offset the next committed record gets. As all of `kafka_topic_partition_*`, told by "
-                    + "the leader.",
+            "The high watermark: the offset the next committed record gets. As all of `kafka_topic_partition_*`, told"
+                    + " by the leader.",
             TOPIC,
             PARTITION);
     static final MetricDefinition OLDEST_OFFSET =
@@ -516,8 +650,8 @@ final class Metrics {
             "1 on the active controller, 0 on other controllers.");
     static final MetricDefinition OFFLINE_PARTITIONS = gauge(
             "kafka_controller_kafkacontroller_offlinepartitionscount",
-            "Partitions of the cluster without a leader. As the next ones told by every controller: take the maximum, not "
-                    + "the sum.");
+            "Partitions of the cluster without a leader. As the next ones told by every controller: take the maximum,"
+                    + " not the sum.");
     static final MetricDefinition IMBALANCE = gauge(
             "kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
             "Partitions that another than their preferred replica leads.");
@@ -621,6 +755,9 @@ final class Metrics {
             counter("moldau_controller_overloaded_total", "Operations refused since too many waited.");
     static final MetricDefinition CONTROLLER_FENCED =
             counter("moldau_controller_brokers_fenced_total", "Brokers the active controller fenced.");
+    static final MetricDefinition CONTROLLER_LEFT_FULL = counter(
+            "moldau_controller_leaders_left_full_directories_total",
+            "Leaderships the active controller moved away from log directories whose disk is full.");
 
     static {
         area(
@@ -653,7 +790,8 @@ final class Metrics {
                 CONTROLLER_BATCHES,
                 CONTROLLER_RECORDS,
                 CONTROLLER_OVERLOADED,
-                CONTROLLER_FENCED);
+                CONTROLLER_FENCED,
+                CONTROLLER_LEFT_FULL);
     }
 
     // ---- groups
@@ -686,6 +824,12 @@ final class Metrics {
     static final MetricDefinition CLASSIC_GROUP_REBALANCES = counter(
             "kafka_server_group_coordinator_metrics_group_completed_rebalance_total",
             "How often classic groups have divided their partitions anew.");
+    static final MetricDefinition SHARE_GROUP_REBALANCES = counter(
+            "kafka_server_group_coordinator_metrics_share_group_rebalance_total",
+            "How often share groups began to share their partitions anew.");
+    static final MetricDefinition STREAMS_GROUP_REBALANCES = counter(
+            "kafka_server_group_coordinator_metrics_streams_group_rebalance_total",
+            "How often streams groups began to divide their tasks anew.");
     static final MetricDefinition GROUP_STATE =
             gauge("moldau_consumergroup_state", "1 for the state a group is in.", GROUP, "state");
     static final MetricDefinition GROUP_MEMBERS = gauge("kafka_consumergroup_members", "Members of a group.", GROUP);
@@ -708,8 +852,8 @@ final class Metrics {
             gauge("kafka_consumergroup_lag_sum", "The same, over the partitions of a topic.", GROUP, TOPIC);
     static final MetricDefinition GROUP_LAG_SECONDS = gauge(
             "moldau_consumergroup_lag_seconds",
-            "Age of the oldest record a group has not read, by its timestamp; 0 if it has read all. Of partitions without a "
-                    + "replica on the coordinator a hundred are looked up at each scrape.",
+            "Age of the oldest record a group has not read, by its timestamp; 0 if it has read all. Of partitions"
+                    + " without a replica on the coordinator a hundred are looked up at each scrape.",
             GROUP,
             TOPIC,
             PARTITION);
@@ -756,6 +900,8 @@ final class Metrics {
                 CONSUMER_GROUPS,
                 CONSUMER_GROUP_REBALANCES,
                 CLASSIC_GROUP_REBALANCES,
+                SHARE_GROUP_REBALANCES,
+                STREAMS_GROUP_REBALANCES,
                 GROUP_STATE,
                 GROUP_MEMBERS,
                 GROUP_OFFSET,
@@ -776,6 +922,34 @@ final class Metrics {
                 COORDINATOR_RECORDS,
                 COORDINATOR_FAILURES,
                 COORDINATOR_COMMIT_SECONDS);
+    }
+
+    // ---- metrics of clients
+
+    static final MetricDefinition CLIENT_INFO = gauge(
+            "moldau_client_info",
+            "Always 1, for each client that pushes metrics; the labels say what it is. `consumergroup` is empty for all"
+                    + " but consumers, `transactional_id` for all but transactional producers.",
+            ClientSeries.CLIENT_ID,
+            ClientSeries.INSTANCE_ID,
+            "client_software_name",
+            "client_software_version",
+            GROUP,
+            "transactional_id",
+            "client_rack");
+    static final MetricDefinition CLIENTS_TOLD =
+            gauge("moldau_client_metrics_clients", "Clients whose metrics are told here.");
+    static final MetricDefinition CLIENT_SERIES = gauge("moldau_client_metrics_series", "How many series these have.");
+    static final MetricDefinition CLIENT_LEFT_OFF = counter(
+            "moldau_client_metrics_left_off_total",
+            "What clients pushed and nobody is told, counted at each push: `clients`, pushes of those above"
+                    + " `moldau.metrics.max.clients`; `series` above `moldau.metrics.max.client.series`, or above a tenth"
+                    + " of it for one client; `length`, series of more than 1024 characters; `kind`, histograms, and sums"
+                    + " that are not cumulative.",
+            "what");
+
+    static {
+        area("Metrics of clients", CLIENT_INFO, CLIENTS_TOLD, CLIENT_SERIES, CLIENT_LEFT_OFF);
     }
 
     // ---- transactions
@@ -819,6 +993,58 @@ final class Metrics {
                 TRANSACTION_COMPLETION_SECONDS);
     }
 
+    // ---- share groups, at the leaders of partitions
+
+    static final MetricDefinition SHARE_SESSIONS =
+            gauge("kafka_server_sharesessioncache_sharesessionscount", "Share sessions of members with this node.");
+    static final MetricDefinition SHARE_SESSION_EVICTIONS = counter(
+            "kafka_server_sharesessioncache_sharesessionevictions_total",
+            "Share sessions that lost their place to another.");
+    static final MetricDefinition SHARE_PARTITIONS = gauge(
+            "moldau_share_partitions",
+            "Partitions this node leads for share groups; one that several groups read counts for each.");
+    static final MetricDefinition SHARE_IN_FLIGHT = gauge(
+            "moldau_share_records_in_flight",
+            "Records of these partitions from the first a group is not done with to the last it was given.");
+    static final MetricDefinition SHARE_DELIVERED = counter(
+            "moldau_share_records_delivered_total",
+            "Records given to members; one that is delivered again counts again.");
+    static final MetricDefinition SHARE_ACKNOWLEDGED = counter(
+            "kafka_server_sharegroupmetrics_recordacknowledgements_total",
+            "Records that members have acknowledged, by what they said.",
+            "ackType");
+    static final MetricDefinition SHARE_TIMED_OUT = counter(
+            "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
+            "Records whose lock ran out before they were acknowledged.");
+    static final MetricDefinition SHARE_EXHAUSTED = counter(
+            "moldau_share_records_exhausted_total",
+            "Records that came back from their last allowed delivery, and are not delivered again.");
+
+    static {
+        area(
+                "Share groups",
+                SHARE_SESSIONS,
+                SHARE_SESSION_EVICTIONS,
+                SHARE_PARTITIONS,
+                SHARE_IN_FLIGHT,
+                SHARE_DELIVERED,
+                SHARE_ACKNOWLEDGED,
+                SHARE_TIMED_OUT,
+                SHARE_EXHAUSTED);
+    }
+
+    // ---- share coordinators
+
+    static final MetricDefinition SHARE_STATES =
+            gauge("moldau_share_states", "Partitions of share groups whose state this node coordinates.");
+    static final MetricDefinition SHARE_STATE_QUESTIONS = gauge(
+            "moldau_share_state_questions_open",
+            "Partitions that this node has asked a share coordinator about and has no answer yet.");
+
+    static {
+        area("Share coordinators", SHARE_STATES, SHARE_STATE_QUESTIONS);
+    }
+
     // ---- the process, under the names that Prometheus' client libraries use
 
     static final MetricDefinition OPEN_FILES = gauge("process_open_fds", "File descriptors it has.");
@@ -831,6 +1057,9 @@ final class Metrics {
             gauge("kafka_server_kafkaserver_linux_disk_read_bytes", "Bytes the process had read from disks.");
     static final MetricDefinition DISK_WRITTEN =
             gauge("kafka_server_kafkaserver_linux_disk_write_bytes", "Bytes the process had written to disks.");
+    static final MetricDefinition ALLOCATED = counter(
+            "moldau_allocated_bytes_total",
+            "Bytes of heap that all threads together have asked for, also those that have ended.");
     static final MetricDefinition THREADS = gauge("jvm_threads_current", "Threads.");
     static final MetricDefinition COLLECTIONS =
             summary("jvm_gc_collection_seconds", "Garbage collections since the start, by collector.", "gc");
@@ -844,6 +1073,7 @@ final class Metrics {
                 RESIDENT,
                 DISK_READ,
                 DISK_WRITTEN,
+                ALLOCATED,
                 THREADS,
                 COLLECTIONS);
     }

@@ -23,6 +23,8 @@ public final class NodeMetrics implements AutoCloseable {
     private final QuorumRecorder quorum;
     private final CoordinatorRecorder coordinators = new CoordinatorRecorder();
     private final TransactionRecorder transactions = new TransactionRecorder();
+    private final LoginRecorder logins = new LoginRecorder();
+    private final ClientRecorder clients;
     private final PartitionRecorder partitions;
     private final NodeServices services;
     private final LiveRates rates;
@@ -38,13 +40,24 @@ public final class NodeMetrics implements AutoCloseable {
         this.version = version;
         this.traffic = new TrafficRecorder(config.get(MoldauKeys.METRICS_TOPICS), this::hasTopic);
         this.quorum = new QuorumRecorder();
+        this.clients = new ClientRecorder(
+                config.get(MoldauKeys.METRICS_CLIENTS), config.get(MoldauKeys.METRICS_CLIENT_SERIES), services.time());
         this.partitions = new PartitionRecorder(config.nodeId());
         this.rates = new LiveRates(
                 () -> new LiveRates.Counters(traffic.counted(), requests.counted(), requests.connections()),
                 services.time());
         this.services = services.withMeters(
                 new NodeServices.Meters(
-                        requests, logs, quorum, quorum, coordinators, coordinators, transactions, traffic),
+                        requests,
+                        logs,
+                        quorum,
+                        quorum,
+                        coordinators,
+                        coordinators,
+                        transactions,
+                        traffic,
+                        logins,
+                        clients),
                 List.of(partitions));
     }
 
@@ -101,8 +114,15 @@ public final class NodeMetrics implements AutoCloseable {
         if (view == null) {
             throw new IllegalStateException("the node is starting");
         }
-        List<MetricSource> sources = new ArrayList<>(
-                List.of(new ClusterSource(view, version, reached::get), new ProcessSource(), requests, quorum));
+        List<MetricSource> sources = new ArrayList<>(List.of(
+                new ClusterSource(view, version, reached::get),
+                new ProcessSource(),
+                new CertificateSource(view.certificates()),
+                requests,
+                logins,
+                quorum));
+        sources.add(new QuotaSource(view, config.get(MoldauKeys.METRICS_QUOTAS)));
+        sources.add(new SpaceSource(view));
         NodeView.Broker broker = view.broker();
         if (broker != null) {
             sources.add(traffic);
@@ -110,7 +130,10 @@ public final class NodeMetrics implements AutoCloseable {
             sources.add(partitions);
             sources.add(coordinators);
             sources.add(transactions);
+            sources.add(clients);
             sources.add(new TransactionSource(broker.transactions()));
+            sources.add(new ShareDeliverySource(broker.shareSessions()));
+            sources.add(new ShareSource(broker));
             sources.add(new ReplicaSource(view, broker, config.get(MoldauKeys.METRICS_PARTITIONS)));
         }
         GroupLags of = lags;

@@ -1,5 +1,6 @@
 package io.moldau.ops.metrics;
 
+import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
@@ -29,6 +30,10 @@ final class ProcessSource implements MetricSource {
         tell(STATUS, "VmRSS:", 1 << 10, Metrics.RESIDENT, into);
         tell(IO, "read_bytes:", 1, Metrics.DISK_READ, into);
         tell(IO, "write_bytes:", 1, Metrics.DISK_WRITTEN, into);
+        if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+                && threads.isThreadAllocatedMemorySupported()) {
+            into.add(Metrics.ALLOCATED, threads.getTotalThreadAllocatedBytes());
+        }
         into.add(Metrics.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             into.addSummary(

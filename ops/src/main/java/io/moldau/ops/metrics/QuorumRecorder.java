@@ -24,6 +24,7 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     private final LongAdder records = new LongAdder();
     private final LongAdder overloaded = new LongAdder();
     private final LongAdder brokersFenced = new LongAdder();
+    private final LongAdder leadersLeftFull = new LongAdder();
 
     @Override
     public void committed(int bytes, long nanos) {
@@ -85,6 +86,11 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     }
 
     @Override
+    public void leadersLeftFullDirectories(int partitions) {
+        leadersLeftFull.add(partitions);
+    }
+
+    @Override
     public void collect(Samples into) {
         into.add(Metrics.QUORUM_LEADER_CHANGES, leaderChanges);
         into.add(Metrics.COMMIT_SECONDS, commits);
@@ -100,5 +106,6 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
         into.add(Metrics.CONTROLLER_RECORDS, records);
         into.add(Metrics.CONTROLLER_OVERLOADED, overloaded);
         into.add(Metrics.CONTROLLER_FENCED, brokersFenced);
+        into.add(Metrics.CONTROLLER_LEFT_FULL, leadersLeftFull);
     }
 }

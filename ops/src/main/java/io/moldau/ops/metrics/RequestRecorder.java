@@ -2,7 +2,10 @@ package io.moldau.ops.metrics;
 
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.protocol.ApiKey;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -55,6 +58,17 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
     /// As many as the node's settings name.
     private final Map<String, OfListener> listeners = new ConcurrentHashMap<>();
 
+    /// By resource type and operation.
+    private final LongAdder[][] denied = new LongAdder[ResourceType.values().length][AclOperation.values().length];
+
+    private final LongAdder auditLost = new LongAdder();
+
+    RequestRecorder() {
+        for (LongAdder[] ofType : denied) {
+            Arrays.setAll(ofType, operation -> new LongAdder());
+        }
+    }
+
     private OfApi of(ApiKey api) {
         OfApi found = apis.get(api.ordinal());
         if (found == null) {
@@ -91,6 +105,16 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
     @Override
     public void errorAnswered(ApiKey api, short errorCode) {
         of(api).errors.computeIfAbsent(errorCode, code -> new LongAdder()).increment();
+    }
+
+    @Override
+    public void accessDenied(AclOperation operation, ResourceType type) {
+        denied[type.ordinal()][operation.ordinal()].increment();
+    }
+
+    @Override
+    public void auditLost(int events) {
+        auditLost.add(events);
     }
 
     @Override
@@ -145,19 +169,36 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
         return listeners.values().stream().mapToLong(it -> it.open.sum()).sum();
     }
 
+    private void collectAccess(Samples into) {
+        for (ResourceType type : ResourceType.values()) {
+            for (AclOperation operation : AclOperation.values()) {
+                LongAdder count = denied[type.ordinal()][operation.ordinal()];
+                if (count.sum() > 0) {
+                    into.add(
+                            Metrics.ACCESS_DENIED,
+                            count,
+                            type.name().toLowerCase(Locale.ROOT),
+                            operation.name().toLowerCase(Locale.ROOT));
+                }
+            }
+        }
+        into.add(Metrics.AUDIT_LOST, auditLost);
+    }
+
     @Override
     public void collect(Samples into) {
+        collectAccess(into);
         for (int i = 0; i < apis.length(); i++) {
             OfApi counters = apis.get(i);
             if (counters != null) {
                 collect(counters, into);
             }
         }
-        into.add(Metrics.FAILED_LOGINS, errors(ApiKey.SASL_HANDSHAKE) + errors(ApiKey.SASL_AUTHENTICATE));
         listeners.forEach((name, counters) -> {
             into.add(Metrics.CONNECTIONS, counters.open, name);
             into.add(Metrics.CONNECTIONS_OPENED, counters.opened, name);
             into.add(Metrics.CONNECTIONS_CLOSED, counters.opened.sum() - counters.open.sum(), name);
+            into.add(Metrics.SESSIONS_ENDED, counters.dropped[Closed.SESSION_ENDED.ordinal()], name);
             into.add(Metrics.READING_PAUSED, counters.paused, name);
             into.add(Metrics.READING_PAUSES, counters.pauses, name);
             for (Closed cause : Closed.values()) {
@@ -171,13 +212,6 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
                 }
             }
         });
-    }
-
-    private long errors(ApiKey api) {
-        OfApi counters = apis.get(api.ordinal());
-        return counters == null
-                ? 0
-                : counters.errors.values().stream().mapToLong(LongAdder::sum).sum();
     }
 
     private static void collect(OfApi counters, Samples into) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -55,14 +56,19 @@ final class Samples {
         if (names.size() != values.length) {
             throw new IllegalArgumentException(metric.name() + " has the labels " + names);
         }
-        if (values.length == 0) {
+        return labels(names, List.of(values));
+    }
+
+    /// @param names as many as there are values
+    static Labels labels(List<String> names, List<String> values) {
+        if (values.isEmpty()) {
             return Labels.NONE;
         }
         var text = new StringBuilder();
         char before = '{';
-        for (int i = 0; i < values.length; i++) {
+        for (int i = 0; i < values.size(); i++) {
             text.append(before).append(names.get(i)).append("=\"");
-            escape(values[i], text);
+            escape(values.get(i), text);
             text.append('"');
             before = ',';
         }

@@ -23,7 +23,13 @@ public final class Diagnosis {
 
     private static final double FILES_IN_USE = 0.8;
     private static final int FEW_FILES = 10_000;
+
+    /// As `moldau_log_directory_space_level` has it.
+    private static final int FULL = 2;
+
     private static final double IMBALANCE = 0.10;
+    private static final int DAYS_TO_RENEW = 14;
+    private static final double SECONDS_A_DAY = 86_400;
 
     /// Of findings that are alike, so many are told one by one.
     private static final int MOST_ALIKE = 10;
@@ -174,7 +180,9 @@ public final class Diagnosis {
                         "Its log says what it waits for."));
             }
             findings.addAll(advertised(node));
+            findings.addAll(certificates(node));
             findings.addAll(dropped(node));
+            findings.addAll(full(node));
             findings.addAll(uncleanable(node));
             OptionalDouble openFiles = node.metrics().value("process_files_open_files");
             OptionalDouble mostFiles = node.metrics().value("process_files_max_files");
@@ -223,6 +231,53 @@ public final class Diagnosis {
         return findings;
     }
 
+    private static List<Finding> certificates(NodeAnswer node) {
+        List<Finding> findings = new ArrayList<>();
+        double now = node.metrics().value("moldau_node_time_seconds").orElse(0);
+        String remedy = "Put a new one where ssl.keystore.location says; the node takes it without a restart.";
+        node.metrics().values("moldau_tls_certificate_expiry_time_seconds").forEach((listener, ends) -> {
+            String whose = "The certificate of listener " + listener + " of the node at " + node.url();
+            long days = Math.round((ends - now) / SECONDS_A_DAY);
+            if (ends < now) {
+                findings.add(Finding.problem(whose + " has expired: clients refuse it.", remedy));
+            } else if (days < DAYS_TO_RENEW) {
+                findings.add(Finding.warning(whose + " expires in " + Words.count(days, "day") + ".", remedy));
+            }
+        });
+        node.metrics().values("moldau_tls_certificate_refused").forEach((listener, refused) -> {
+            if (refused > 0) {
+                findings.add(Finding.warning(
+                        "The node at " + node.url() + " cannot use the new certificate of listener " + listener
+                                + ", and shows the old one.",
+                        "Its log says why (\"new certificates cannot be used\")."));
+            }
+        });
+        return findings;
+    }
+
+    /// Where topics over their budget, or all, are refused; a node says it at once, and its clients only wait.
+    private static List<Finding> full(NodeAnswer node) {
+        List<Finding> findings = new ArrayList<>();
+        node.metrics().values("moldau_log_directory_space_level").forEach((directory, level) -> {
+            String remedy =
+                    "Delete records or topics, lower retention.ms or retention.bytes, or make room on the disk.";
+            if (level >= FULL) {
+                findings.add(Finding.problem(
+                        "The disk under " + directory + " of the node at " + node.url()
+                                + " is full: partitions there take no records of clients, and metadata cannot grow for"
+                                + " long.",
+                        remedy + " Writes return by themselves."));
+            } else if (level > 0) {
+                findings.add(Finding.warning(
+                        "The disk under " + directory + " of the node at " + node.url()
+                                + " is short of space: topics over their moldau.storage.budget.bytes take no records"
+                                + " of clients.",
+                        remedy));
+            }
+        });
+        return findings;
+    }
+
     private static List<Finding> uncleanable(NodeAnswer node) {
         List<Finding> findings = new ArrayList<>();
         node.metrics()
@@ -252,6 +307,10 @@ public final class Diagnosis {
                     "Something speaks HTTP or TLS to a plaintext port, or sends more than"
                             + " socket.request.max.bytes; check the client's address and security.protocol."
                             + look;
+                case "tls" ->
+                    "The two did not agree on TLS: a client without TLS, one that does not trust the node's"
+                            + " certificate, or one whose own certificate is missing, expired or of an"
+                            + " authority that is not in ssl.truststore.location." + look;
                 case "bad_request" ->
                     "A client sends requests that do not exist here, or not in that version: is it older than"
                             + " Kafka 2.1, does it use SASL on a PLAINTEXT listener, or features that are not"
@@ -274,11 +333,10 @@ public final class Diagnosis {
 
     private static void skew(List<Finding> findings, long ms, String ahead, String behind) {
         if (ms > SKEW_MS) {
-            findings.add(
-                    Finding.warning(
-                            "The clock of " + ahead + " is " + Math.round(ms / 1000.0) + " s ahead of that of " + behind
-                                    + ".",
-                            "Have the machines keep time (chrony, systemd-timesyncd): retention and look-ups by time go by it."));
+            findings.add(Finding.warning(
+                    "The clock of " + ahead + " is " + Math.round(ms / 1000.0) + " s ahead of that of " + behind + ".",
+                    "Have the machines keep time (chrony, systemd-timesyncd): retention and look-ups by time"
+                            + " go by it."));
         }
     }
 }

@@ -160,8 +160,9 @@ public final class ErrorRemedy {
                         + " at every node where that is available, or close the port to others.";
             case OPERATION_NOT_ATTEMPTED -> "Mend what the other errors in the same answer name, and ask again.";
             case KAFKA_STORAGE_ERROR ->
-                "'moldau explain broker ID' names the directory that failed: mend the disk and restart the broker."
-                        + " Clients go to the other replicas by themselves.";
+                "'moldau explain broker ID' names the directory. One that is full takes records again by itself when"
+                        + " there is space: delete records, lower retention, or add disk. Where it failed, mend the"
+                        + " disk and restart the broker; clients go to the other replicas by themselves.";
             case LOG_DIR_NOT_FOUND -> "Name one of the broker's log.dirs: 'moldau configs show broker ID log.dirs'.";
             case SASL_AUTHENTICATION_FAILED ->
                 "Check name and password in the client's sasl.jaas.config; 'moldau users list' shows who has"

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +42,45 @@ public final class Explanation {
         return topic.partitions().stream()
                 .filter(partition -> partition.id() == asked.partition())
                 .findFirst()
-                .map(partition -> partition(picture, topic, partition))
+                .map(partition -> Objects.requireNonNullElseGet(
+                        refused(picture, asked, partition), () -> partition(picture, topic, partition)))
                 .orElseGet(() -> Finding.problem(
                         "Topic " + topic.name() + " has no partition " + asked.partition() + ".",
                         "It has 0 to " + (topic.partitions().size() - 1) + "; 'moldau topics alter " + topic.name()
                                 + " -p N' adds some."));
+    }
+
+    /// One that is read and not written; null if its leader has space for it.
+    private static @Nullable Finding refused(Picture picture, TopicPartition asked, Partition partition) {
+        LogDir dir = fullDir(picture, partition.leader(), asked);
+        return dir == null
+                ? null
+                : Finding.problem(
+                                asked
+                                        + " takes no records of clients: its leader has no space for them. It is read,"
+                                        + " and everything else goes on.",
+                                partition.isr().size() < 2
+                                        ? ""
+                                        : "Another in-sync replica with space would lead within seconds: make some on"
+                                                + " any of brokers " + ids(partition.isr()) + ".")
+                        .because(List.of(full(dir, partition.leader())));
+    }
+
+    /// Where the broker has the partition, if that has no space; else null.
+    private static @Nullable LogDir fullDir(Picture picture, int broker, TopicPartition partition) {
+        return picture.logDirs().getOrDefault(broker, List.of()).stream()
+                .filter(dir -> dir.full() && dir.sizes().containsKey(partition))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Finding full(LogDir dir, int broker) {
+        return Finding.problem(
+                "Log directory " + dir.path() + " of broker " + broker + " is full, with "
+                        + Words.bytes(dir.usableBytes()) + " of " + Words.bytes(dir.totalBytes())
+                        + " left: its partitions take no records of clients, and do everything else.",
+                "Delete records or topics, lower retention.ms or retention.bytes, add disk, or move replicas; writes"
+                        + " return by themselves.");
     }
 
     public static Finding partition(Picture picture, Topic topic, Partition partition) {
@@ -83,6 +118,15 @@ public final class Explanation {
         }
         int preferred = partition.replicas().getFirst();
         if (partition.leader() != preferred) {
+            LogDir full = fullDir(picture, preferred, new TopicPartition(topic.name(), partition.id()));
+            if (full != null) {
+                return Finding.note(
+                                name + " is well: broker " + partition.leader()
+                                        + " leads, for its preferred one has no space for records.",
+                                "It moves back by itself when there is space again, where auto.leader.rebalance.enable"
+                                        + " is on.")
+                        .because(List.of(full(full, preferred)));
+            }
             return Finding.note(
                     name + " is well, led by broker " + partition.leader() + " and not by its preferred one, "
                             + preferred + ".",
@@ -90,18 +134,6 @@ public final class Explanation {
         }
         return Finding.ok(name + " is well: broker " + partition.leader() + " leads, "
                 + (have == 1 ? "there is no other replica." : "all " + have + " replicas are in sync."));
-    }
-
-    /// A replica that its broker cannot compact.
-    ///
-    /// @param retryInMs when it tries again
-    public static Finding uncleanable(TopicPartition partition, int failures, long retryInMs, String reason) {
-        return Finding.warning(
-                partition + " is not compacted here, and grows: it failed " + Words.count(failures, "time")
-                        + " in a row, and is tried again in " + Math.max(0, retryInMs / 1000) + " s.",
-                "If the file stays damaged and another replica is sound: stop this broker, delete the partition's"
-                        + " directory and start it; it copies the log from the leader.",
-                Finding.problem(reason, ""));
     }
 
     private static List<Finding> whyOffline(Picture picture, Topic topic, Partition partition) {
@@ -273,8 +305,8 @@ public final class Explanation {
             findings.add(Finding.warning(
                     name + " is handing out partitions (" + group.state() + "): nobody reads until every member has"
                             + " joined again.",
-                    "If it stays so, a member does not poll within max.poll.interval.ms, or members come and go: look at"
-                            + " the consumers' logs."));
+                    "If it stays so, a member does not poll within max.poll.interval.ms, or members come and go: look"
+                            + " at the consumers' logs."));
         }
         for (Position position : now.positions()) {
             Finding finding = position(picture, now, position, starts, still);
@@ -429,6 +461,8 @@ public final class Explanation {
             if (!dir.error().isEmpty()) {
                 findings.add(Finding.problem(
                         name + " cannot be used: " + dir.error(), "Mend the disk and restart the broker."));
+            } else if (dir.full()) {
+                findings.add(full(dir, broker.id()));
             } else if (dir.totalBytes() > 0 && dir.usableBytes() >= 0) {
                 double left = (double) dir.usableBytes() / dir.totalBytes();
                 String text = name + " is on a disk with " + Words.bytes(dir.usableBytes()) + " of "

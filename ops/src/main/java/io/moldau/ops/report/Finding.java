@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Something that is so, what it comes from, and what a person may do about it. A value.
 ///
@@ -70,6 +71,34 @@ public record Finding(Severity severity, String text, String remedy, List<Findin
             json.put("because", because.stream().map(Finding::json).toList());
         }
         return json;
+    }
+
+    /// Findings as another process told them by [#json]; fields that are missing are empty.
+    ///
+    /// @throws IllegalArgumentException if they are none
+    public static List<Finding> read(@Nullable Object json) {
+        if (json == null) {
+            return List.of();
+        }
+        if (!(json instanceof List<?> list)) {
+            throw new IllegalArgumentException("no findings");
+        }
+        List<Finding> findings = new ArrayList<>();
+        for (Object one : list) {
+            if (!(one instanceof Map<?, ?> fields)) {
+                throw new IllegalArgumentException("no finding");
+            }
+            findings.add(new Finding(
+                    Severity.valueOf(text(fields, "severity").toUpperCase(Locale.ROOT)),
+                    text(fields, "text"),
+                    text(fields, "remedy"),
+                    read(fields.get("because"))));
+        }
+        return findings;
+    }
+
+    private static String text(Map<?, ?> fields, String name) {
+        return fields.get(name) instanceof String text ? text : "";
     }
 
     public static Severity worst(List<Finding> findings) {

@@ -29,9 +29,21 @@ public record Picture(
     /// @param error empty if it is sound
     /// @param totalBytes of its disk, -1 if unknown
     /// @param usableBytes of its disk, -1 if unknown
+    /// @param full whether its partitions take no records of clients, for want of space
     /// @param sizes of the partitions in it
     public record LogDir(
-            String path, String error, long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes) {}
+            String path,
+            String error,
+            long totalBytes,
+            long usableBytes,
+            boolean full,
+            Map<TopicPartition, Long> sizes) {
+
+        /// One that has space.
+        public LogDir(String path, String error, long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes) {
+            this(path, error, totalBytes, usableBytes, false, sizes);
+        }
+    }
 
     public record Topic(String name, Uuid id, boolean internal, List<Partition> partitions) {
 

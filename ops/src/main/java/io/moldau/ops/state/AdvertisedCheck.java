@@ -6,8 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Whether clients reach a node where it tells them to come: from what happened when the node dialled its own
-/// advertised
-/// address to what is wrong and who will notice. Functions.
+/// advertised address to what is wrong and who will notice. Functions.
 public final class AdvertisedCheck {
 
     /// What happened at an advertised address.
@@ -21,6 +20,13 @@ public final class AdvertisedCheck {
 
         /// Somebody took the connection, and does not speak Kafka.
         record Foreign(String reason) implements Outcome {}
+
+        /// Somebody answered by TLS whose certificate is not what clients look for.
+        record Untrusted(String reason) implements Outcome {}
+
+        /// Somebody took the connection. The listener asks for a login or certificate that this node has not, so who
+        /// it is remains open.
+        record Taken() implements Outcome {}
 
         /// A Kafka node answered.
         ///
@@ -71,6 +77,13 @@ public final class AdvertisedCheck {
                         where + ", where somebody answers who does not speak Kafka (" + reason
                                 + "): every client fails.",
                         settings + ", or end what listens there.");
+            case Outcome.Untrusted(String reason) ->
+                new Problem(
+                        advertised,
+                        where + ", where the certificate does not fit (" + reason
+                                + "): clients that check whom they reach refuse it.",
+                        "Get a certificate that names " + advertised.host()
+                                + " (subjectAltName), or advertise a name that it has.");
             case Outcome.Answered(String other, boolean _, boolean _)
             when !other.equals(clusterId) ->
                 new Problem(
@@ -92,7 +105,7 @@ public final class AdvertisedCheck {
                         where + ", an address of this machine alone, while it listens on every interface: clients on"
                                 + " other machines find the node and then connect to themselves.",
                         settings + ", or listen on localhost if that is meant.");
-            case Outcome.Answered _ -> null;
+            case Outcome.Answered _, Outcome.Taken _ -> null;
         };
     }
 

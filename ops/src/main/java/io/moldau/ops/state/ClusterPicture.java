@@ -1,11 +1,16 @@
 package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
+import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.space.SpaceMarks;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -29,6 +34,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Pictures of the cluster out of what this node knows of it: the metadata image, its own directories, and what the
@@ -126,11 +132,22 @@ public final class ClusterPicture {
                                                                 .name(),
                                                 dir.totalBytes(),
                                                 dir.usableBytes(),
+                                                isFull(dir.totalBytes(), dir.usableBytes()),
                                                 Map.of()))
                                         .toList());
             }
         });
         return dirs;
+    }
+
+    /// Of another broker, by the mark of this one: it is one for the cluster, unless somebody wrote another into the
+    /// file of a node.
+    private boolean isFull(long totalBytes, long usableBytes) {
+        long mark = node.settings()
+                .ofBroker(MoldauKeys.STORAGE_FULL_BYTES, node.image().get().configs());
+        return totalBytes > 0
+                && usableBytes >= 0
+                && usableBytes < SpaceMarks.of(-1, mark, -1, totalBytes).fullBytes();
     }
 
     private List<LogDir> here() {
@@ -151,6 +168,18 @@ public final class ClusterPicture {
                         .toList();
     }
 
+    private static boolean isFull(NodeView.Broker broker, Path path) {
+        return broker.logs().spaces().stream()
+                .anyMatch(space -> space.path().equals(path) && space.level() == SpaceLevel.FULL);
+    }
+
+    private static Map<TopicPartition, Long> sizes(NodeView.Broker broker, Path path) {
+        return broker.logs().logs().stream()
+                .filter(log -> log.space().path().equals(path))
+                .collect(Collectors.toMap(
+                        PartitionLog::topicPartition, log -> log.view().sizeInBytes(), Long::sum));
+    }
+
     private static LogDir online(NodeView.Broker broker, Path path) {
         try {
             return new LogDir(
@@ -158,7 +187,8 @@ public final class ClusterPicture {
                     "",
                     broker.logs().totalBytes(path),
                     broker.logs().usableBytes(path),
-                    Map.of());
+                    isFull(broker, path),
+                    isFull(broker, path) ? sizes(broker, path) : Map.of());
         } catch (IOException e) {
             return new LogDir(path.toString(), String.valueOf(e.getMessage()), -1, -1, Map.of());
         }

@@ -4,6 +4,7 @@ import io.moldau.broker.NodeView;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.peer.Reachability;
+import io.moldau.broker.tls.TlsListener;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -21,6 +22,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -53,9 +55,12 @@ public final class SelfDial {
             return verdicts;
         }
         for (Endpoint endpoint : registration.listeners()) {
-            verdicts.put(
-                    endpoint.listenerName(),
-                    AdvertisedCheck.judge(endpoint, listens(endpoint), dial(endpoint, self), self, node.clusterId()));
+            Outcome outcome = dial(endpoint, self);
+            if (outcome != null) {
+                verdicts.put(
+                        endpoint.listenerName(),
+                        AdvertisedCheck.judge(endpoint, listens(endpoint), outcome, self, node.clusterId()));
+            }
         }
         return verdicts;
     }
@@ -68,15 +73,25 @@ public final class SelfDial {
                 .orElse("");
     }
 
-    private Outcome dial(Endpoint endpoint, int self) {
+    /// @return null where that cannot be told
+    private @Nullable Outcome dial(Endpoint endpoint, int self) {
         List<InetAddress> addresses;
         try {
             addresses = Arrays.asList(InetAddress.getAllByName(endpoint.host()));
         } catch (UnknownHostException e) {
             return new Outcome.Unknown(String.valueOf(e.getMessage()));
         }
+        if (!mayAsk(endpoint)) {
+            Reachability shown = node.peers()
+                    .probe(endpoint.host(), endpoint.port(), TIMEOUT_MS)
+                    .join();
+            return shown == Reachability.ACCEPTS
+                    ? new Outcome.Taken()
+                    : new Outcome.Unreached(shown == Reachability.REFUSED ? "refused" : "no answer");
+        }
         boolean loopback = addresses.stream().allMatch(InetAddress::isLoopbackAddress);
-        try (PeerClient client = node.peers().connect(endpoint.host(), endpoint.port(), "self-dial")) {
+        try (PeerClient client =
+                node.dialler().apply(endpoint).connect(endpoint.host(), endpoint.port(), "self-dial")) {
             var cluster = ask(
                     client,
                     DESCRIBE_CLUSTER_VERSION,
@@ -91,12 +106,20 @@ public final class SelfDial {
                                     .setResourceName(Integer.toString(self))
                                     .setConfigurationKeys(List.of("node.id")))),
                     DescribeConfigsResponseData.class);
-            // A broker tells of its own settings only.
-            boolean thisNode = own.results().stream().allMatch(result -> result.errorCode() == Errors.NONE.code());
+            // A broker tells of its own settings only, and calls a question about another's invalid. One that this
+            // client may not ask is none of that.
+            boolean thisNode =
+                    own.results().stream().noneMatch(result -> result.errorCode() == Errors.INVALID_REQUEST.code());
             return new Outcome.Answered(cluster.clusterId(), thisNode, loopback);
         } catch (CompletionException | CancellationException e) {
             return failed(endpoint, Objects.requireNonNullElse(e.getCause(), e));
         }
+    }
+
+    /// Where clients have to log in, a node can do so on the listener of the brokers only.
+    private boolean mayAsk(Endpoint endpoint) {
+        return !endpoint.securityProtocol().startsWith("SASL_")
+                || endpoint.listenerName().equals(node.config().interBrokerListener());
     }
 
     private static <M extends Message> M ask(PeerClient client, short version, Message request, Class<M> answer) {
@@ -106,8 +129,13 @@ public final class SelfDial {
     }
 
     /// Somebody who takes connections, and does not answer as Kafka does, is another finding than nobody.
-    private Outcome failed(Endpoint endpoint, Throwable cause) {
+    private @Nullable Outcome failed(Endpoint endpoint, Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
+        if (TlsListener.isEncrypted(endpoint) && reason.contains("TLS: ")) {
+            // A listener for clients of another authority does not have to let in the node itself.
+            boolean refusedUs = reason.toLowerCase(Locale.ROOT).contains("alert");
+            return refusedUs ? null : new Outcome.Untrusted(reason);
+        }
         if (node.stopping().getAsBoolean()) {
             return new Outcome.Unreached(reason);
         }

@@ -3,6 +3,7 @@ package io.moldau.ops.training;
 import io.moldau.broker.Node;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Errors;
+import io.moldau.common.time.SystemTime;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.client.RawClient;
 import io.moldau.ops.logging.LoggingProvider;
@@ -32,16 +33,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 
 /// Starts a node on free ports of the loopback interface, lets a client use it, and stops it.
 ///
 /// The build runs it once with `-XX:AOTCacheOutput`: the classes it loads and links come out of the cache in every
-/// later start. It fails where an answer is not the expected one, so that a cache is never made of a broken node.
+/// later start, and so does what the JVM has learned of the methods that served the client, so that it compiles them at
+/// once and well (JEP 515). It fails where an answer is not the expected one, so that a cache is never made of a broken
+/// node.
 final class TrainingRun {
 
     private static final String TOPIC = "training";
-    private static final int BATCHES = 50;
+
+    /// So often that the JVM has counted what it goes by when it compiles.
+    private static final int REQUESTS = 4_000;
+
+    private static final int SMALL_BYTES = 100;
+    private static final int LARGE_BYTES = 16 * 1024;
+
+    /// So much leaves by sendfile.
+    private static final int DRAINED_BYTES = 200 * 1024;
+
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_NANOS = 20_000_000;
 
     private TrainingRun() {}
 
@@ -53,6 +67,8 @@ final class TrainingRun {
                 "PLAINTEXT://127.0.0.1:0",
                 "admin.listener",
                 "http://127.0.0.1:0",
+                "log.retention.ms",
+                "-1",
                 "log.dirs",
                 Path.of(words[0]).toAbsolutePath().toString()));
         try (var node = AdministeredNode.start(config, "training")) {
@@ -83,6 +99,7 @@ final class TrainingRun {
     private static void use(RawClient client) throws IOException {
         client.call(ApiKey.API_VERSIONS, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
         createTopic(client);
+        awaitLeader(client);
         var described =
                 client.call(ApiKey.METADATA, new MetadataRequestData().setTopics(null), MetadataResponseData.class);
         var topic = described.topics().stream()
@@ -91,7 +108,6 @@ final class TrainingRun {
                 .orElseThrow(() -> new IllegalStateException("The node does not know the topic it created."));
         produce(client, topic);
         fetch(client, topic);
-        listOffsets(client);
     }
 
     private static int clientPort(Node node) {
@@ -120,11 +136,15 @@ final class TrainingRun {
                 new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(60_000),
                 InitProducerIdResponseData.class);
         expectNone("InitProducerId", producer.errorCode());
-        var value = "a value".repeat(20).getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < BATCHES; i++) {
-            var batch = new BatchBuilder()
-                    .producer(producer.producerId(), producer.producerEpoch(), i)
-                    .append(1_700_000_000_000L + i, null, value)
+        var values = List.of(new byte[SMALL_BYTES], new byte[LARGE_BYTES]);
+        int sequence = 0;
+        for (int i = 0; i < REQUESTS; i++) {
+            var builder = new BatchBuilder();
+            boolean idempotent = i % 2 == 0;
+            if (idempotent) {
+                builder.producer(producer.producerId(), producer.producerEpoch(), sequence++);
+            }
+            var batch = builder.append(1_700_000_000_000L + i, null, values.get(i / 2 % values.size()))
                     .build();
             var partition =
                     new ProduceRequestData.PartitionProduceData().setIndex(0).setRecords(HeapRecords.of(batch));
@@ -149,18 +169,19 @@ final class TrainingRun {
     }
 
     private static void fetch(RawClient client, MetadataResponseData.MetadataResponseTopic topic) throws IOException {
-        for (int i = 0; i < BATCHES; i++) {
+        for (int i = 0; i < REQUESTS; i++) {
+            int maxBytes = i % 2 == 0 ? DRAINED_BYTES : LARGE_BYTES;
             var partition = new FetchRequestData.FetchPartition()
                     .setPartition(0)
                     .setFetchOffset(i)
-                    .setPartitionMaxBytes(1 << 20);
+                    .setPartitionMaxBytes(maxBytes);
             var data = new FetchRequestData.FetchTopic()
                     .setTopicId(topic.topicId())
                     .setPartitions(List.of(partition));
             var request = new FetchRequestData()
                     .setMaxWaitMs(100)
                     .setMinBytes(1)
-                    .setMaxBytes(1 << 20)
+                    .setMaxBytes(maxBytes)
                     .setSessionEpoch(-1)
                     .setTopics(List.of(data));
             var answer = client.call(ApiKey.FETCH, request, FetchResponseData.class);
@@ -170,7 +191,20 @@ final class TrainingRun {
         }
     }
 
-    private static void listOffsets(RawClient client) throws IOException {
+    /// The node leads the partition some moments after it has answered that the topic is there.
+    private static void awaitLeader(RawClient client) throws IOException {
+        var time = new SystemTime();
+        long deadline = time.nanoseconds() + READY_TIMEOUT.toNanos();
+        short code = endOffset(client);
+        while (code == Errors.NOT_LEADER_OR_FOLLOWER.code() && time.nanoseconds() < deadline) {
+            LockSupport.parkNanos(RETRY_NANOS);
+            code = endOffset(client);
+        }
+        expectNone("ListOffsets", code);
+    }
+
+    /// Asks where the partition ends, and returns the error code.
+    private static short endOffset(RawClient client) throws IOException {
         var partition = new ListOffsetsRequestData.ListOffsetsPartition()
                 .setPartitionIndex(0)
                 .setTimestamp(-1);
@@ -179,9 +213,7 @@ final class TrainingRun {
                 ApiKey.LIST_OFFSETS,
                 new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)),
                 ListOffsetsResponseData.class);
-        expectNone(
-                "ListOffsets",
-                answer.topics().getFirst().partitions().getFirst().errorCode());
+        return answer.topics().getFirst().partitions().getFirst().errorCode();
     }
 
     private static void expectNone(String api, short code) {

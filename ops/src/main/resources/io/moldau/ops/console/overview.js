@@ -27,11 +27,11 @@ function quorumPart(quorum) {
 function nodePart(ready, safe) {
   return [
     facts([
-      ['Serves clients', ready.ready ? badge('ready', 'good') : badge('not ready', 'bad'), { id: 'ready' }],
+      ['Serves clients', ready.ready ? ready.limits.length ? badge('ready, takes not all records', 'warn') : badge('ready', 'good') : badge('not ready', 'bad'), { id: 'ready' }],
       ['May be stopped', safe.safeToStop ? badge('safe to stop', 'good') : badge('not safe to stop', 'warn'), { id: 'safe' }],
       ['Partitions that speak against it', count(safe.blockedPartitions)]]),
-    ready.reasons.length || safe.reasons.length
-      ? h('ul', { class: 'reasons' }, [...ready.reasons, ...safe.reasons].map(reason => h('li', {}, reason))) : null,
+    ready.reasons.length || ready.limits.length || safe.reasons.length
+      ? h('ul', { class: 'reasons' }, [...ready.reasons, ...ready.limits, ...safe.reasons].map(reason => h('li', {}, reason))) : null,
   ];
 }
 

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessTest {
 
     private static final String TOKEN = "0123456789abcdef";
-    private static final Access HERE = new Access(true, "");
-    private static final Access EVERYWHERE = new Access(false, "");
-    private static final Access WITH_TOKEN = new Access(false, TOKEN);
+    private static final Access HERE = new Access(true, "", false);
+    private static final Access EVERYWHERE = new Access(false, "", false);
+    private static final Access WITH_TOKEN = new Access(false, TOKEN, false);
 
     private static Headers headers(@Nullable String host, @Nullable String authorization) {
         return new Headers(host, authorization, null, null);
@@ -31,7 +31,7 @@ class AccessTest {
             strings = {"localhost", "localhost:9644", "LOCALHOST:1", "127.0.0.1:80", "127.1.2.3", "[::1]:9644", "[::1]"
             })
     void thisMachinesNames(String host) {
-        assertThat(HERE.verdict(false, headers(host, null))).isEqualTo(Verdict.ALLOWED);
+        assertThat(HERE.verdict(false, headers(host, null))).isEqualTo(Verdict.ANONYMOUS);
     }
 
     @ParameterizedTest
@@ -53,9 +53,9 @@ class AccessTest {
     void aPageFromElsewhereMayLeadHereAndNotAsk() {
         assertThat(browser("cross-site", "cors")).isEqualTo(Verdict.OTHER_SITE);
         assertThat(browser("cross-site", "no-cors")).isEqualTo(Verdict.OTHER_SITE);
-        assertThat(browser("cross-site", "navigate")).isEqualTo(Verdict.ALLOWED);
-        assertThat(browser("same-origin", "cors")).isEqualTo(Verdict.ALLOWED);
-        assertThat(browser("none", "navigate")).isEqualTo(Verdict.ALLOWED);
+        assertThat(browser("cross-site", "navigate")).isEqualTo(Verdict.ANONYMOUS);
+        assertThat(browser("same-origin", "cors")).isEqualTo(Verdict.ANONYMOUS);
+        assertThat(browser("none", "navigate")).isEqualTo(Verdict.ANONYMOUS);
     }
 
     private static Verdict browser(String site, String mode) {
@@ -77,7 +77,7 @@ class AccessTest {
                 .isEqualTo(Verdict.ALLOWED);
         assertThat(WITH_TOKEN.verdict(false, headers("broker1", basic("me:" + TOKEN))))
                 .isEqualTo(Verdict.ALLOWED);
-        assertThat(new Access(true, "with:colon:in:it")
+        assertThat(new Access(true, "with:colon:in:it", false)
                         .verdict(false, headers("localhost", basic("me:with:colon:in:it"))))
                 .isEqualTo(Verdict.ALLOWED);
     }
@@ -94,15 +94,36 @@ class AccessTest {
                 "0123456789abcdef"
             })
     void whatIsNoTokenDoesNot(String authorization) {
-        assertThat(WITH_TOKEN.verdict(false, headers("broker1", authorization))).isEqualTo(Verdict.NO_TOKEN);
+        assertThat(WITH_TOKEN.verdict(false, headers("broker1", authorization))).isEqualTo(Verdict.NO_LOGIN);
         assertThat(WITH_TOKEN.verdict(false, headers("broker1", basic(authorization))))
-                .isEqualTo(authorization.equals(TOKEN) ? Verdict.ALLOWED : Verdict.NO_TOKEN);
-        assertThat(WITH_TOKEN.verdict(false, headers("broker1", null))).isEqualTo(Verdict.NO_TOKEN);
+                .isEqualTo(authorization.equals(TOKEN) ? Verdict.ALLOWED : Verdict.NO_LOGIN);
+        assertThat(WITH_TOKEN.verdict(false, headers("broker1", null))).isEqualTo(Verdict.NO_LOGIN);
     }
 
     @Test
     void onLoopbackTheTokenIsAskedForToo() {
-        assertThat(new Access(true, TOKEN).verdict(false, headers("localhost", null)))
-                .isEqualTo(Verdict.NO_TOKEN);
+        assertThat(new Access(true, TOKEN, false).verdict(false, headers("localhost", null)))
+                .isEqualTo(Verdict.NO_LOGIN);
+    }
+
+    @Test
+    void whereThereAreUsersTheyLogIn() {
+        for (boolean loopback : new boolean[] {true, false}) {
+            for (String token : new String[] {"", TOKEN}) {
+                var access = new Access(loopback, token, true);
+                assertThat(access.verdict(true, headers("localhost", null))).isEqualTo(Verdict.ALLOWED);
+                assertThat(access.verdict(false, headers("localhost", null))).isEqualTo(Verdict.NO_LOGIN);
+                assertThat(access.verdict(false, headers("localhost", basic("alice:secret"))))
+                        .isEqualTo(Verdict.USER);
+                assertThat(access.verdict(false, headers("localhost", basic(":secret"))))
+                        .isEqualTo(Verdict.NO_LOGIN);
+                assertThat(access.verdict(false, headers("localhost", "Bearer secret")))
+                        .isEqualTo(Verdict.NO_LOGIN);
+                assertThat(access.verdict(false, headers("localhost", basic("alice:" + TOKEN))))
+                        .isEqualTo(token.isEmpty() ? Verdict.USER : Verdict.ALLOWED);
+            }
+        }
+        assertThat(headers("localhost", basic("alice:with:colon")).login())
+                .isEqualTo(new Access.Login("alice", "with:colon"));
     }
 }

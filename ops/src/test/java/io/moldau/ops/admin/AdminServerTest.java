@@ -53,7 +53,7 @@ class AdminServerTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final List<String> MAY_BE_EMPTY =
-            List.of("observers", "reasons", "eligible", "silentBrokers", "synonyms");
+            List.of("observers", "reasons", "limits", "eligible", "silentBrokers", "synonyms", "replica/why.findings");
 
     @TempDir
     Path folder;
@@ -297,7 +297,13 @@ class AdminServerTest {
 
     @Test
     void beyondLoopbackAndWithoutATokenThereIsNoConsole() throws Exception {
-        try (var node = node("http://0.0.0.0:0");
+        try (var node = started(
+                        folder,
+                        Map.of(
+                                "admin.listener",
+                                "http://0.0.0.0:0",
+                                "moldau.allow.anonymous.listeners",
+                                "admin.listener"));
                 var client = HttpClient.newHttpClient()) {
             assertThat(get(client, node, "/metrics").statusCode()).isEqualTo(200);
             assertThat(get(client, node, "/"))

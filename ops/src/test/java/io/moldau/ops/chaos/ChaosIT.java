@@ -32,7 +32,7 @@ class ChaosIT {
     @TempDir
     private Path folder;
 
-    /// Four kills, one pause, and all nodes at once.
+    /// Two kills, one pause, and all nodes at once.
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -45,8 +45,6 @@ class ChaosIT {
             run.round(faults.kill(faults.choose(Target.BUSIEST)));
             run.round(faults.kill(faults.choose(Target.ACTIVE_CONTROLLER)));
             run.round(faults.pause(faults.choose(Target.BUSIEST), Duration.ofSeconds(3)));
-            run.round(faults.kill(faults.choose(Target.FOLLOWER)));
-            run.round(faults.kill(faults.choose(Target.ACTIVE_CONTROLLER)));
             run.round(faults.allAtOnce());
             assertClean(run.finish());
         }

@@ -207,8 +207,8 @@ public final class ChaosRun implements AutoCloseable {
 
     private Findings replicas(Map<Integer, Long> ends, Map<TopicPartition, Long> others) throws IOException {
         cluster.nodes().forEach(NodeHandle::kill);
-        var folders = new HashMap<Integer, Path>();
-        cluster.brokers().forEach(node -> folders.put(node.id(), node.plan().data()));
+        var folders = new HashMap<Integer, List<Path>>();
+        cluster.brokers().forEach(node -> folders.put(node.id(), node.plan().logDirs()));
         var byTopic = new TreeMap<String, Map<Integer, Long>>();
         byTopic.put(TOPIC, ends);
         others.forEach((at, end) ->

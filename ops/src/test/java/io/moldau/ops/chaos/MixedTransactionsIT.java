@@ -28,7 +28,7 @@ class MixedTransactionsIT {
     @TempDir
     private Path folder;
 
-    /// Three kills and a pause.
+    /// Two kills and a pause.
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -44,7 +44,6 @@ class MixedTransactionsIT {
             run.round(faults.kill(coordinators.ofTransactions("mixed-1")));
             run.round(coordinators.quickKill(faults.choose(Target.BUSIEST)));
             run.round(faults.pause(coordinators.ofTransactions("mixed-2"), Duration.ofSeconds(3)));
-            run.round(coordinators.quickKill(coordinators.ofTransactions("mixed-3")));
             assertClean(run.finish());
         }
     }

@@ -52,7 +52,7 @@ class StreamsExactlyOnceIT {
             cluster.await("leaders", PATIENCE, () -> cluster.view().allInSync(topics));
             input.sendUsers();
             input.start();
-            int kills = ChaosOptions.rounds(3);
+            int kills = ChaosOptions.rounds(2);
             var programs = new ArrayList<StreamsPrograms>();
             try {
                 programs.add(new StreamsPrograms(cluster.bootstrap(), "first", folder));

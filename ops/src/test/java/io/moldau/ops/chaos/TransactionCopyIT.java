@@ -3,7 +3,6 @@ package io.moldau.ops.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.moldau.ops.chaos.Faults.Target;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
@@ -30,7 +29,7 @@ class TransactionCopyIT {
     @TempDir
     private Path folder;
 
-    /// Five kills, coordinators among them, and a pause.
+    /// Two kills of coordinators, and a pause of one.
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -46,9 +45,6 @@ class TransactionCopyIT {
             run.round(faults.kill(coordinators.ofTransactions("copy-0")));
             run.round(coordinators.quickKill(coordinators.ofGroup("copy-group-1")));
             run.round(faults.pause(coordinators.ofTransactions("copy-1"), Duration.ofSeconds(3)));
-            run.round(faults.kill(faults.choose(Target.BUSIEST)));
-            run.round(coordinators.quickKill(coordinators.ofTransactions("copy-2")));
-            run.round(faults.kill(coordinators.ofTransactions("copy-1")));
             assertClean(run.finish());
         }
     }

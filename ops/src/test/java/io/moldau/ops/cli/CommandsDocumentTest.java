@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -79,7 +80,7 @@ class CommandsDocumentTest {
 
     private static void collect(CommandLine command, List<CommandLine> into) {
         for (Map.Entry<String, CommandLine> below : command.getSubcommands().entrySet()) {
-            if (below.getValue().getSubcommands().isEmpty()) {
+            if (below.getValue().getCommand() instanceof Callable) {
                 into.add(below.getValue());
             }
             collect(below.getValue(), into);

@@ -48,6 +48,16 @@ class ConfigsCommandTest {
     }
 
     @Test
+    void clientsAreAskedForTheirMetrics() {
+        assertThat(typed.run("configs set clients apps metrics=* match=client_id=app-.*"))
+                .isZero();
+        assertThat(cluster.told)
+                .containsExactly(
+                        "alter CLIENT_METRICS 'apps' {match=Optional[client_id=app-.*], metrics=Optional[*]}",
+                        "closed");
+    }
+
+    @Test
     void wrongUseIsNamed() {
         assertThat(typed.run("configs show broker one")).isEqualTo(1);
         assertThat(typed.error()).contains("'one' is no broker");

@@ -173,6 +173,10 @@ class ExplanationTest {
     void anotherLeaderThanPreferredIsANote() {
         topic("orders", partition(2, List.of(1, 2), List.of(1, 2)));
         assertThat(why()).startsWith("note: ").contains("led by broker 2 and not by its preferred one, 1");
+        dirs.put(1, List.of(new LogDir("/d", "", 1000, 5, true, Map.of(FIRST, 100L))));
+        assertThat(why())
+                .startsWith("note: ")
+                .contains("broker 2 leads, for its preferred one has no space", "/d of broker 1 is full");
     }
 
     // ---- Groups.
@@ -354,14 +358,14 @@ class ExplanationTest {
     @Test
     void addressesAndConnectionsThatFailAreLookedAt() {
         var node = new Diagnosis.NodeAnswer("a", true, "", new Scraped("""
-                        # TYPE moldau_advertised_listener_reached gauge
-                        moldau_advertised_listener_reached{listener="IN"} 1
-                        moldau_advertised_listener_reached{listener="OUT"} 0
-                        moldau_connections_dropped_total{listener="IN",cause="idle"} 7
-                        moldau_connections_dropped_total{listener="IN",cause="bad_frame"} 1
-                        moldau_connections_dropped_total{listener="OUT",cause="bad_request"} 3
-                        moldau_connections_dropped_total{listener="OUT",cause="too_many_connections"} 0
-                        """), 0);
+            # TYPE moldau_advertised_listener_reached gauge
+            moldau_advertised_listener_reached{listener="IN"} 1
+            moldau_advertised_listener_reached{listener="OUT"} 0
+            moldau_connections_dropped_total{listener="IN",cause="idle"} 7
+            moldau_connections_dropped_total{listener="IN",cause="bad_frame"} 1
+            moldau_connections_dropped_total{listener="OUT",cause="bad_request"} 3
+            moldau_connections_dropped_total{listener="OUT",cause="too_many_connections"} 0
+            """), 0);
         assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
                 .contains("warning: The node at a did not find itself where it tells clients of listener OUT to come")
                 .contains("warning: The node at a closed 1 connection to listener IN since its start: bad frame")
@@ -374,16 +378,52 @@ class ExplanationTest {
     }
 
     @Test
+    void certificatesThatEndAreTold() {
+        var node = new Diagnosis.NodeAnswer("a", true, "", new Scraped("""
+            moldau_node_time_seconds 1000000
+            moldau_tls_certificate_expiry_time_seconds{listener="OLD"} 999999
+            moldau_tls_certificate_expiry_time_seconds{listener="SOON"} 1260000
+            moldau_tls_certificate_expiry_time_seconds{listener="FINE"} 9000000
+            moldau_tls_certificate_refused{listener="FINE"} 0
+            moldau_tls_certificate_refused{listener="SOON"} 1
+            moldau_connections_dropped_total{listener="SOON",cause="tls"} 2
+            """), 0);
+        assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
+                .contains("problem: The certificate of listener OLD of the node at a has expired")
+                .contains("warning: The certificate of listener SOON of the node at a expires in 3 days")
+                .contains("warning: The node at a cannot use the new certificate of listener SOON")
+                .contains("closed 2 connections to listener SOON since its start: tls")
+                .doesNotContain("FINE");
+    }
+
+    @Test
     void logsThatCannotBeCompactedAreTold() {
         var node = new Diagnosis.NodeAnswer("a", true, "", new Scraped("""
-                        kafka_log_logcleanermanager_uncleanable_partitions_count{directory="/d"} 2
-                        kafka_log_logcleanermanager_uncleanable_partitions_count{directory="/e"} 0
-                        """), 0);
+            kafka_log_logcleanermanager_uncleanable_partitions_count{directory="/d"} 2
+            kafka_log_logcleanermanager_uncleanable_partitions_count{directory="/e"} 0
+            """), 0);
         assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
                 .contains("warning: The node at a cannot compact 2 logs in /d")
                 .doesNotContain("/e");
-        assertThat(Finding.text(List.of(Explanation.uncleanable(FIRST, 3, 90_000, "'/d/x.log' is damaged"))))
-                .startsWith("warning: orders-0 is not compacted here")
-                .contains("failed 3 times in a row", "tried again in 90 s", "because '/d/x.log' is damaged");
+    }
+
+    @Test
+    void aFullDiskIsToldPlainly() {
+        topic("orders", partition(1, List.of(1), List.of(1)));
+        dirs.put(1, List.of(new LogDir("/d", "", 1000, 15, true, Map.of(FIRST, 3L))));
+        assertThat(Finding.text(Explanation.broker(picture(), 1)))
+                .contains("Log directory /d of broker 1 is full", "take no records of clients", "return by themselves");
+        assertThat(Finding.text(List.of(Explanation.partition(picture(), FIRST, List.of("orders")))))
+                .startsWith("problem: orders-0 takes no records of clients")
+                .contains("It is read", "Log directory /d of broker 1 is full");
+        var node = new Diagnosis.NodeAnswer("a", true, "", new Scraped("""
+            moldau_log_directory_space_level{directory="/ample"} 0
+            moldau_log_directory_space_level{directory="/short"} 1
+            moldau_log_directory_space_level{directory="/full"} 2
+            """), 0);
+        assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
+                .contains("warning: The disk under /short of the node at a is short of space")
+                .contains("problem: The disk under /full of the node at a is full")
+                .doesNotContain("/ample");
     }
 }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.Set;
 
 /// A machine on which nothing happens but what a test says.
@@ -46,8 +47,19 @@ final class FakeMachine implements Machine {
         return advertised;
     }
 
+    /// The login that a question takes; and who was told it.
+    final Map<URI, String> logins = new HashMap<>();
+
+    final List<URI> toldALogin = new ArrayList<>();
+
     @Override
-    public Answer get(URI uri) {
+    public Answer get(URI uri, String authorization, Properties client) {
+        if (!authorization.isEmpty()) {
+            toldALogin.add(uri);
+        }
+        if (!logins.getOrDefault(uri, authorization).equals(authorization)) {
+            return new Answer(401, "{}", Map.of());
+        }
         Deque<Answer> left = answers.getOrDefault(uri, new ArrayDeque<>());
         Answer next = left.size() > 1 ? left.poll() : left.peek();
         return next == null ? new Answer(0, "nothing listens there", Map.of()) : next;

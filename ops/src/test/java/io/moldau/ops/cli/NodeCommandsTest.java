@@ -162,6 +162,17 @@ class NodeCommandsTest {
     void explanationsAreAskedOfTheCluster() {
         assertThat(typed.run("explain partition orders-0")).isZero();
         assertThat(typed.out()).startsWith("ok: orders-0 is well");
+        String replica = "/api/v1/topics/orders/partitions/0/replica/why";
+        typed.machine.answer(
+                ADMIN + replica, 200, "{\"findings\":[{\"severity\":\"warning\",\"text\":\"It moves.\"}]}");
+        typed.machine.answer("http://far:1" + replica, 401, "{}");
+        assertThat(typed.run("explain partition orders-0")).isZero();
+        assertThat(typed.out()).contains("ok: orders-0 is well", "warning: It moves.");
+        assertThat(typed.run("explain partition orders-0 --node http://far:1 --node http://gone:1"))
+                .isZero();
+        assertThat(typed.out())
+                .contains("http://far:1 does not tell of its replica: it wants a login, and this command has no user")
+                .contains("http://gone:1 does not tell of its replica: nothing listens there");
         assertThat(typed.run("explain broker 2 --json")).isZero();
         assertThat(typed.out()).contains("\"subject\": \"broker 2\"", "\"severity\": \"ok\"");
         assertThat(typed.run("explain partition orders")).isEqualTo(1);

@@ -26,6 +26,12 @@ public record ClientScript(List<String> command) {
                 ClientTools.python(module), ClientTools.script("py/" + script).toString()));
     }
 
+    /// With the librdkafka of today.
+    static ClientScript currentPython(String script) {
+        return new ClientScript(List.of(
+                ClientTools.currentPython(), ClientTools.script("py/" + script).toString()));
+    }
+
     public static ClientScript node(String script) {
         return new ClientScript(List.of(
                 ClientTools.node(),
@@ -48,7 +54,8 @@ public record ClientScript(List<String> command) {
                 .allSatisfy(line -> assertThat(line).startsWith("ok "));
     }
 
-    private static String name(String line) {
+    /// The name of the check that a line is about.
+    static String name(String line) {
         var rest = line.substring(line.indexOf(' ') + 1);
         int end = line.startsWith("ok ") ? rest.lastIndexOf(" (") : rest.indexOf(": ");
         return end < 0 ? rest : rest.substring(0, end);

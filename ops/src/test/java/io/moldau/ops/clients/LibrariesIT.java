@@ -18,6 +18,12 @@ class LibrariesIT {
         return ClientScript.python("confluent_kafka", "confluent_checks.py").tests(broker, "confluent-" + run);
     }
 
+    /// The same with a librdkafka that has the consumer protocol of KIP-848.
+    @TestFactory
+    List<DynamicTest> currentConfluentKafka(Broker broker) {
+        return ClientScript.currentPython("confluent_checks.py").tests(broker, "current-" + run);
+    }
+
     @TestFactory
     List<DynamicTest> kafkaPython(Broker broker) {
         return ClientScript.python("kafka, lz4, snappy, zstandard", "kafka_python_checks.py")

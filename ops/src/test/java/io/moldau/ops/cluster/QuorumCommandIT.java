@@ -6,12 +6,10 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.node.NodeProcess;
-import java.nio.file.Files;
+import io.moldau.ops.node.Ran;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,19 +80,7 @@ class QuorumCommandIT {
         return result.output();
     }
 
-    private record Result(int status, String output) {}
-
-    private Result run(String line) throws Exception {
-        var command = new ArrayList<>(List.of(NodeProcess.launcher().toString()));
-        command.addAll(List.of(line.split(" ")));
-        Path out = Files.createTempFile(folder, "out", "");
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        if (!process.waitFor(90, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-        }
-        return new Result(process.exitValue(), Files.readString(out));
+    private static Ran run(String line) throws Exception {
+        return Ran.moldau(line.split(" "));
     }
 }

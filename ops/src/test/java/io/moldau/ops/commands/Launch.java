@@ -19,6 +19,12 @@ record Launch(int status, String out, String error) {
     /// @param folder for what it prints
     /// @param input what it reads
     static Launch of(Path folder, String input, String... words) throws IOException, InterruptedException {
+        return of(folder, input, WAIT_SECONDS, words);
+    }
+
+    /// The same, for what takes long.
+    static Launch of(Path folder, String input, long waitSeconds, String... words)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(NodeProcess.launcher().toString()));
         command.addAll(Arrays.asList(words));
         Path in = Files.writeString(Files.createTempFile(folder, "in", ""), input);
@@ -29,7 +35,7 @@ record Launch(int status, String out, String error) {
                 .redirectOutput(out.toFile())
                 .redirectError(error.toFile())
                 .start();
-        if (!process.waitFor(WAIT_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(waitSeconds, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
         return new Launch(process.exitValue(), Files.readString(out), Files.readString(error));

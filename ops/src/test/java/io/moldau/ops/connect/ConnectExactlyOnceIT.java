@@ -126,7 +126,12 @@ class ConnectExactlyOnceIT {
         });
     }
 
+    /// What the sink wrote. Connect promises a sink each record at least once: one that was given a record again has
+    /// its line twice, with the same offset.
     private static List<String> lines(Path file) throws Exception {
-        return Files.readAllLines(file).stream().map(it -> it.split(" ", 2)[1]).toList();
+        return Files.readAllLines(file).stream()
+                .distinct()
+                .map(it -> it.split(" ", 2)[1])
+                .toList();
     }
 }

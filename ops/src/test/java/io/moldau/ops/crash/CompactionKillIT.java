@@ -40,10 +40,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// kill -9 in the middle of compactions, in a node with a heap of 64 MB, under load with tombstones and with
-/// transactions
-/// of both ends: the map that a reader of committed records builds is the map of all that was written, records deleted
-/// by DeleteRecords and by retention stay deleted, nothing is left uncleanable, and the reference's dump tool finds the
-/// files sound.
+/// transactions of both ends: the map that a reader of committed records builds is the map of all that was written,
+/// records deleted by DeleteRecords and by retention stay deleted, nothing is left uncleanable, and the reference's
+/// dump tool finds the files sound.
 ///
 /// `-Dmoldau.long=true` kills a hundred times, and has more keys than the memory for them takes.
 class CompactionKillIT {

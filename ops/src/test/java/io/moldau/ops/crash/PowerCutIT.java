@@ -46,17 +46,17 @@ class PowerCutIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void whatWasAcknowledgedAsFlushedOutlivesThePower() throws Exception {
-        assumeTrue(PowerCut.isPossible(), "no gcc");
-        var power = PowerCut.in(folder);
-        var node = NodeProcess.start(power.environment(), folder.resolve("data"), "admin.listener=");
+        assumeTrue(WatchedDisk.isPossible(), "no gcc");
+        var disk = WatchedDisk.of(WatchedDisk.library(folder), folder.resolve("data"), folder.resolve("disk"));
+        var node = NodeProcess.start(disk.environment(), folder.resolve("data"), "admin.listener=");
         var random = new Random(4);
-        long taken = 0;
+        var taken = new PowerCut.Taken(0, 0);
         Set<String> acknowledged = new HashSet<>();
         try {
             create(node.bootstrap());
             for (int round = 0; round < ROUNDS; round++) {
-                acknowledged.addAll(produce(node, round, 200 + random.nextInt(1_500)));
-                taken += power.strike(node.data());
+                acknowledged.addAll(produce(node, round, 500 + random.nextInt(4_000)));
+                taken = taken.plus(PowerCut.strike(disk, random));
                 node = node.startAgain();
                 var there = read(node.bootstrap(), FLUSHED);
                 assertThat(missing(acknowledged, FLUSHED, there))
@@ -65,9 +65,9 @@ class PowerCutIT {
             }
             var missing = missing(acknowledged, REPLICATED, read(node.bootstrap(), REPLICATED));
             System.out.printf(
-                    "POWER CUT %d cuts took %,d bytes; %,d records acknowledged, of the flushed 0 lost, of the"
-                            + " replicated %,d%n",
-                    ROUNDS, taken, acknowledged.size(), missing.size());
+                    "POWER CUT %d cuts took %,d bytes and %,d names; %,d records acknowledged, of the flushed 0 lost,"
+                            + " of the replicated %,d%n",
+                    ROUNDS, taken.bytes(), taken.names(), acknowledged.size(), missing.size());
             assertThat(missing).as("what is not flushed is lost").isNotEmpty();
         } finally {
             node.close();
@@ -95,17 +95,18 @@ class PowerCutIT {
         }
     }
 
-    /// Produces to both topics until the node is killed after so long.
+    /// Produces to both topics until the node is killed, when so many records have been acknowledged.
     ///
     /// @return what was acknowledged before
-    private static Set<String> produce(NodeProcess node, int round, int millis) {
+    private static Set<String> produce(NodeProcess node, int round, int enough) {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         var settings = Map.<String, Object>of(
                 "bootstrap.servers", node.bootstrap(), "acks", "all", "linger.ms", 1, "max.block.ms", 10_000);
         var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         try {
             var killer = Thread.ofPlatform().start(() -> {
-                Await.pass(Duration.ofMillis(millis));
+                Await.until(
+                        "acknowledgements", Duration.ofSeconds(60), () -> acknowledged.size() >= enough, node::output);
                 node.kill();
             });
             for (int i = 0; killer.isAlive(); i++) {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +54,8 @@ class RecoveryIT {
     @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void takesAtMostHalfOfTheReferencesTime(@TempDir Path folder) throws Exception {
         long ours;
-        var node = NodeProcess.start(folder.resolve("data"));
+        var data = folder.resolve("ours");
+        var node = NodeProcess.start(data);
         try {
             var load = new Load(node.bootstrap(), 2_000, 5L << 30);
             load.fill();
@@ -60,27 +64,42 @@ class RecoveryIT {
             node = node.startAgain();
             load.touchAll();
             ours = System.nanoTime() - began;
+            tell("Moldau", ours);
             assertThat(load.ends()).isEqualTo(load.acknowledged);
         } finally {
             node.close();
         }
+        // Room, and page cache, for the other's.
+        delete(data);
         long theirs;
-        var reference = ReferenceNode.start(folder, List.of("offsets.topic.replication.factor=1"));
+        var home = Files.createDirectory(folder.resolve("theirs"));
+        var reference = ReferenceNode.start(home, List.of("offsets.topic.replication.factor=1"));
         try {
             var load = new Load(reference.bootstrap(), 2_000, 5L << 30);
             load.fill();
             reference.close();
             long began = System.nanoTime();
-            reference = ReferenceNode.startAgain(folder);
+            reference = ReferenceNode.startAgain(home);
             load.touchAll();
             theirs = System.nanoTime() - began;
+            tell("Apache Kafka", theirs);
+            assertThat(load.ends()).isEqualTo(load.acknowledged);
         } finally {
             reference.close();
         }
-        System.out.printf(
-                "after kill -9 until all partitions take records: %.1f s, Apache Kafka %.1f s%n",
-                ours / 1e9, theirs / 1e9);
         assertThat(ours).isLessThan(theirs / 2);
+    }
+
+    private static void tell(String who, long nanos) {
+        System.out.printf("RECOVERY | %s | kill -9 until all partitions take records | %.1f s |%n", who, nanos / 1e9);
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (var files = Files.walk(folder)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     /// Records for all partitions of a topic, in turn.

@@ -93,6 +93,7 @@ final class ClusterFaults {
                     stages.cluster().disks().leave(-1);
                     return Told.text(said);
                 });
+        diskRunsFull();
         fault(
                 "broker-id-twice",
                 "a second node starts with the `node.id` of a broker that runs",
@@ -162,7 +163,7 @@ final class ClusterFaults {
                 "Produce to a partition that is on it",
                 "KAFKA_STORAGE_ERROR",
                 "`explain error KAFKA_STORAGE_ERROR`, `explain partition`",
-                List.of("explain broker ID", "mend the disk", "cannot use its log directory"),
+                List.of("explain broker ID", "mend the disk and restart", "cannot use its log directory"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var third = new Wire(Stages.bootstrap(cluster.node(3)))) {
@@ -177,6 +178,74 @@ final class ClusterFaults {
                                 stages.moldau("explain", "error", told.code())
                                         + cluster.until("offline", "explain", "partition", failed + "-0"));
                     }
+                });
+    }
+
+    /// Broker 3 counts as short of space with less than 60 MB, and as full with less than 50.
+    private static void diskRunsFull() {
+        fault(
+                "write-over-the-budget",
+                "Produce to a topic over its `moldau.storage.budget.bytes` where less than"
+                        + " `moldau.storage.short.bytes` is free",
+                "KAFKA_STORAGE_ERROR",
+                "the answer",
+                List.of("greedy", "moldau.storage.budget.bytes", "Delete records", "return by themselves"),
+                stages -> {
+                    SmallCluster cluster = stages.cluster();
+                    try (var wire = new Wire(cluster.bootstrap());
+                            var third = new Wire(Stages.bootstrap(cluster.node(3)))) {
+                        create(wire, "greedy", 3);
+                        create(wire, "filled", 3);
+                        Wire.untilNone(() -> third.produce(9, 1, "greedy", 0, Wire.batch(0, "x")));
+                        Wire.untilNone(() -> third.produce(9, 1, "filled", 0, Wire.batch(0, "x")));
+                        cluster.moldau("configs", "set", "topic", "greedy", "moldau.storage.budget.bytes=0");
+                        cluster.disks().leave(55_000_000);
+                        Told told = Wire.untilAnError(() -> third.produce(9, 1, "greedy", 0, Wire.batch(0, "x")));
+                        Wire.untilNone(() -> third.produce(9, 1, "filled", 0, Wire.batch(0, "x")));
+                        return told;
+                    }
+                });
+        fault(
+                "write-to-a-full-disk",
+                "Produce to any topic where less than `moldau.storage.full.bytes` is free",
+                "KAFKA_STORAGE_ERROR",
+                "the answer, `explain error KAFKA_STORAGE_ERROR`, `explain partition`",
+                List.of(
+                        "is full",
+                        "lower the retention",
+                        "filled-0 takes no records of clients",
+                        "It is read",
+                        "takes records again by itself when there is space"),
+                stages -> {
+                    SmallCluster cluster = stages.cluster();
+                    cluster.disks().leave(10_000_000);
+                    try (var third = new Wire(Stages.bootstrap(cluster.node(3)))) {
+                        Told told = Wire.untilAnError(() -> third.produce(9, 1, "filled", 0, Wire.batch(0, "x")));
+                        return new Told(
+                                told.code(),
+                                told.text()
+                                        + stages.moldau("explain", "error", told.code())
+                                        + cluster.moldau("explain", "partition", "filled-0"));
+                    }
+                });
+        fault(
+                "disk-full",
+                "the disk of a broker has less than `moldau.storage.full.bytes` left",
+                "`explain broker`, `doctor`, `/ready`",
+                List.of(
+                        "of broker 3 is full",
+                        "take no records of clients",
+                        "\"ready\":true",
+                        "\"limits\":[\"Log directory",
+                        "The disk under"),
+                stages -> {
+                    SmallCluster cluster = stages.cluster();
+                    String node = Stages.admin(cluster.node(3));
+                    String said = cluster.moldau("explain", "broker", "3")
+                            + cluster.moldau("doctor", "--node", node)
+                            + Stages.get(node + "/ready");
+                    cluster.disks().leave(-1);
+                    return Told.text(said);
                 });
     }
 

@@ -12,8 +12,10 @@ final class Faults {
     static final List<Chapter> CHAPTERS = List.of(
             new Chapter("Settings", SettingsFaults.all()),
             new Chapter("The start of a node", StartFaults.all()),
+            new Chapter("TLS", TlsFaults.all()),
             new Chapter("Requests", ProtocolFaults.all()),
             new Chapter("Topics, groups and commands", NodeFaults.all()),
+            new Chapter("Logs and log directories", LogFaults.all()),
             new Chapter("Between nodes", ClusterFaults.all()));
 
     private Faults() {}

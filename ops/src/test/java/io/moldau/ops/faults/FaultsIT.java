@@ -13,8 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Stages every fault of `docs/faults.md`, one after the other, and reads what is said.
+///
+/// `-Dmoldau.fault=log-` stages those alone that have this in their names.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultsIT {
+
+    private static final String ONLY = System.getProperty("moldau.fault", "");
 
     private Stages stages;
 
@@ -29,7 +33,7 @@ class FaultsIT {
     }
 
     static Stream<Fault> faults() {
-        return Faults.all();
+        return Faults.all().filter(fault -> fault.id().contains(ONLY));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -273,13 +273,6 @@ final class NodeFaults {
                 "acls",
                 "list");
         asked(
-                "no-users-kept",
-                "`users list` where there is no SASL",
-                "`users`",
-                List.of("keep no SCRAM credentials", "Everybody who reaches a listener"),
-                "users",
-                "list");
-        asked(
                 "unknown-transactional-id",
                 "`explain transaction` of an id that nobody used",
                 "`explain transaction`",

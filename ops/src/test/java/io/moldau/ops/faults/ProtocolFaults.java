@@ -348,6 +348,12 @@ final class ProtocolFaults {
                 List.of("node.id"),
                 wire -> alter(wire, resource(BROKER, "1", "node.id", "2")));
         answer(
+                "config-cordons-nothing",
+                "IncrementalAlterConfigs of `cordoned.log.dirs` to a directory that the broker does not have",
+                "INVALID_REQUEST",
+                List.of("/nowhere", "log.dirs"),
+                wire -> alter(wire, resource(BROKER, "1", "cordoned.log.dirs", "/nowhere")));
+        answer(
                 "config-resource-twice",
                 "IncrementalAlterConfigs that names a topic twice",
                 "INVALID_REQUEST",

@@ -1,10 +1,15 @@
 package io.moldau.ops.faults;
 
+import io.moldau.broker.lifecycle.StartException;
+import io.moldau.common.config.ConfigException;
+import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.faults.Fault.Told;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Settings that cannot be. `moldau check-config` tells all of a file at once, and `moldau start` refuses them with the
 /// same words.
@@ -20,9 +25,28 @@ final class SettingsFaults {
 
     private static void settings(String id, String staged, List<String> words, String... settings) {
         ALL.add(new Fault(id, staged, Fault.NONE, "`check-config`, `start`", words, stages -> {
-            Path file = Files.write(stages.folder().resolve("server.properties"), List.of(settings));
-            return Told.text(stages.moldau("check-config", file.toString()));
+            Path folder = stages.folder();
+            Path file = Files.write(folder.resolve("server.properties"), List.of(settings));
+            String checked = stages.moldau("check-config", file.toString());
+            String refusal = refusal(stages, folder, settings);
+            return Told.text(checked.contains(refusal) ? checked : "start says something else: " + refusal);
         }));
+    }
+
+    /// With one line a start ends.
+    private static String refusal(Stages stages, Path folder, String... settings) throws Exception {
+        Map<String, String> all =
+                new HashMap<>(Map.of("log.dirs", folder.resolve("data").toString()));
+        for (String setting : settings) {
+            int equals = setting.indexOf('=');
+            all.put(setting.substring(0, equals), setting.substring(equals + 1));
+        }
+        try (AdministeredNode node = stages.start(all)) {
+            return "it started, as node " + node.node().config().nodeId();
+        } catch (ConfigException | StartException e) {
+            String message = String.valueOf(e.getMessage());
+            return message.contains("\n") ? "more than a line: " + message : message;
+        }
     }
 
     static {
@@ -86,30 +110,30 @@ final class SettingsFaults {
                 "`controller.quorum.voters` that names a node twice",
                 List.of("controller.quorum.voters", "voter 1 twice"),
                 "controller.quorum.voters=1@one:9093,1@two:9093",
-                "listeners=PLAINTEXT://:9092,CONTROLLER://:9093");
+                "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093");
         settings(
                 "node-is-no-voter",
                 "a controller that `controller.quorum.voters` does not name",
                 List.of("controller.quorum.voters=2@two:9093", "node.id=1", "Add 1@host:port"),
                 "controller.quorum.voters=2@two:9093",
-                "listeners=PLAINTEXT://:9092,CONTROLLER://:9093");
+                "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093");
         settings(
                 "broker-without-controllers",
                 "a broker that is not told where controllers are",
                 List.of("controller.quorum.bootstrap.servers", "process.roles has no controller"),
                 "process.roles=broker",
-                "listeners=PLAINTEXT://:9092");
+                "listeners=PLAINTEXT://localhost:9092");
         settings(
                 "controller-without-listener",
                 "`controller.listener.names` that `listeners` does not have",
                 List.of("controller.listener.names=CONTROLLER", "listeners", "CONTROLLER://:9093"),
                 "controller.listener.names=CONTROLLER",
-                "listeners=PLAINTEXT://:9092");
+                "listeners=PLAINTEXT://localhost:9092");
         settings(
                 "listeners-share-a-port",
                 "two listeners on one port",
                 List.of("9092 twice", "needs its own"),
-                "listeners=PLAINTEXT://:9092,CONTROLLER://:9092");
+                "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9092");
         settings(
                 "advertised-everywhere",
                 "`advertised.listeners=PLAINTEXT://0.0.0.0:9092`",
@@ -122,25 +146,114 @@ final class SettingsFaults {
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "advertised.listeners=OUTSIDE://example:9092");
         settings(
-                "security-protocol-not-built",
-                "a listener with SASL",
-                List.of("Listener SASL_PLAINTEXT", "listener.security.protocol.map", "Use PLAINTEXT"),
-                "listeners=SASL_PLAINTEXT://:9092");
+                "listener-open-to-others",
+                "`listeners` beyond loopback, without a login, a certificate or a word that it is meant",
+                List.of(
+                        "Other machines reach PLAINTEXT and CONTROLLER",
+                        "add the line moldau.allow.anonymous.listeners=PLAINTEXT,CONTROLLER"),
+                "listeners=PLAINTEXT://:9092,CONTROLLER://:9093");
         settings(
-                "authorizer-not-built",
-                "`authorizer.class.name` of the reference",
-                List.of("authorizer.class.name", "cannot be honoured", "Remove the setting"),
+                "admin-listener-open-to-others",
+                "the same with `admin.listener`",
+                List.of(
+                        "Other machines reach admin.listener",
+                        "add the line moldau.allow.anonymous.listeners=admin.listener",
+                        "admin.token"),
+                "admin.listener=http://0.0.0.0:9644");
+        settings(
+                "sasl-without-users",
+                "a listener with PLAIN and no user",
+                List.of("sasl.jaas.config names no user", "nobody could log in", "user_NAME"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms=PLAIN");
+        settings(
+                "key-tab-without-key",
+                "a listener with GSSAPI and no key tab where it should be",
+                List.of("sasl.jaas.config", "has no key of kafka/localhost@EXAMPLE.ORG", "cannot be read", "ktadd"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
+                        + " keyTab=\"/nowhere\" principal=\"kafka/localhost@EXAMPLE.ORG\";");
+        settings(
+                "login-module-of-others",
+                "a login module that is not Kafka's",
+                List.of("sasl.jaas.config", "com.example.Login is not known", "loads no classes"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms=PLAIN",
+                "sasl.jaas.config=com.example.Login required;");
+        settings(
+                "sasl-without-mechanism",
+                "a listener with SASL and an empty `sasl.enabled.mechanisms`",
+                List.of("sasl.enabled.mechanisms is empty", "nobody could log in", "SCRAM-SHA-512"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms=");
+        settings(
+                "sasl-mechanism-unknown",
+                "`sasl.enabled.mechanisms=SCRAM-SHA-1`",
+                List.of("sasl.enabled.mechanisms", "SCRAM-SHA-1", "not known", "SCRAM-SHA-256"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms=SCRAM-SHA-1");
+        settings(
+                "nodes-cannot-log-in",
+                "`sasl.mechanism.inter.broker.protocol` that the brokers' listener does not take",
+                List.of("sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms", "Add it"),
+                "listeners=SASL_PLAINTEXT://localhost:9092",
+                "inter.broker.listener.name=SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms=SCRAM-SHA-256",
+                "sasl.mechanism.inter.broker.protocol=PLAIN");
+        settings(
+                "listener-without-protocol",
+                "a listener that `listener.security.protocol.map` does not have",
+                List.of("Listener OUTSIDE", "listener.security.protocol.map", "OUTSIDE:PLAINTEXT"),
+                "listeners=OUTSIDE://localhost:9092");
+        settings(
+                "settings-of-no-listener",
+                "`listener.name.outside.ssl.client.auth` without such a listener",
+                List.of("listener.name.outside.ssl.client.auth", "OUTSIDE", "not in listeners"),
+                "listener.name.outside.ssl.client.auth=required");
+        settings(
+                "admin-token-short",
+                "`admin.token=secret`",
+                List.of("admin.token", "at least 16 characters"),
+                "admin.token=secret");
+        settings(
+                "authorizer-without-super-users",
+                "an authorizer and no `super.users`",
+                List.of("super.users is empty", "nobody could make the first ACL", "User:admin"),
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings(
+                "super-user-without-type",
+                "`super.users=admin`",
+                List.of("super.users", "write User:admin"),
+                "super.users=admin");
+        settings(
+                "authorizer-of-others",
+                "`authorizer.class.name` with a class of one's own",
+                List.of(
+                        "authorizer.class.name",
+                        "cannot be honoured",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
+                "authorizer.class.name=com.example.Mine");
         settings(
                 "log-dir-twice",
                 "`log.dirs` that names a directory twice",
                 List.of("log.dirs names", "twice"),
                 "log.dirs=/tmp/kafka-logs,/tmp/kafka-logs");
         settings(
+                "cordoned-not-there",
+                "`cordoned.log.dirs` that names a directory which `log.dirs` does not have",
+                List.of("cordoned.log.dirs names /nowhere", "not in log.dirs", "There are /tmp/kafka-logs"),
+                "log.dirs=/tmp/kafka-logs",
+                "cordoned.log.dirs=/nowhere");
+        settings(
                 "settings-of-one-listener",
-                "`listener.name.plaintext.max.connections`",
-                List.of("listener.name.plaintext.max.connections", "not built yet", "without its prefix"),
-                "listener.name.plaintext.max.connections=10");
+                "`listener.name.plaintext.log.dirs`",
+                List.of("listener.name.plaintext.log.dirs", "TLS and SASL only"),
+                "listener.name.plaintext.log.dirs=/data");
         ALL.add(new Fault(
                 "settings-file-missing",
                 "a file of settings that is not there",

@@ -61,10 +61,10 @@ final class SmallCluster implements AutoCloseable {
                 stages.start(
                         broker(2, stages.folder().toString()),
                         NodeServices.real().withTime(ahead())));
-        nodes.put(
-                3,
-                stages.start(
-                        broker(3, goodDisk + "," + badDisk), NodeServices.real().withStorage(disks)));
+        Map<String, String> third = broker(3, goodDisk + "," + badDisk);
+        third.put("moldau.storage.short.bytes", "60000000");
+        third.put("moldau.storage.full.bytes", "50000000");
+        nodes.put(3, stages.start(third, NodeServices.real().withStorage(disks)));
     }
 
     String voters() {

@@ -9,8 +9,10 @@ import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.NodeProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +106,13 @@ final class Stages implements AutoCloseable {
 
     static String admin(AdministeredNode node) {
         return Objects.requireNonNull(node.adminUrl());
+    }
+
+    /// What is answered over HTTP.
+    static String get(String url) throws IOException {
+        try (InputStream answer = URI.create(url).toURL().openStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /// Runs a command of `moldau`, and returns all that it says.

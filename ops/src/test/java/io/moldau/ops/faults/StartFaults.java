@@ -289,7 +289,13 @@ final class StartFaults {
                 List.of("an address of this machine alone", "connect to themselves", "advertised.listeners"),
                 stages -> {
                     int port = stages.port();
-                    return told(stages, "PLAINTEXT://localhost:" + port, "listeners", "PLAINTEXT://0.0.0.0:" + port);
+                    return told(
+                            stages,
+                            "PLAINTEXT://localhost:" + port,
+                            "listeners",
+                            "PLAINTEXT://0.0.0.0:" + port,
+                            "moldau.allow.anonymous.listeners",
+                            "PLAINTEXT");
                 });
         ALL.add(new Fault(
                 "advertised-wrong-for-the-doctor",

@@ -361,7 +361,7 @@ final class GroupTalk implements AutoCloseable {
         tell(who + ": " + what, version, call(who, api, version, request, Message.class));
     }
 
-    private <M extends Message> M call(String who, ApiKey api, int version, Message request, Class<M> type) {
+    <M extends Message> M call(String who, ApiKey api, int version, Message request, Class<M> type) {
         return connection(who).call(api, version, request, type);
     }
 

@@ -1,12 +1,14 @@
 package io.moldau.ops.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,52 @@ class JsonTest {
         JsonNode expected = new ObjectMapper().readTree(new ObjectMapper().writeValueAsString(value));
         assertThat(new ObjectMapper().readTree(Json.line(value))).isEqualTo(expected);
         assertThat(new ObjectMapper().readTree(Json.indented(value))).isEqualTo(expected);
+    }
+
+    @Seeds(count = 200)
+    void whatIsWrittenIsRead(long seed) {
+        Object value = value(new Random(seed), 4);
+
+        // Numbers come back as doubles, whatever they were.
+        assertThat(Json.line(JsonText.read(Json.line(value)))).isEqualTo(Json.line(doubles(value)));
+        assertThat(Json.line(JsonText.read(Json.indented(value)))).isEqualTo(Json.line(doubles(value)));
+    }
+
+    private static @Nullable Object doubles(@Nullable Object value) {
+        return switch (value) {
+            case Number it -> it.doubleValue();
+            case List<?> it -> it.stream().map(JsonTest::doubles).toList();
+            case Map<?, ?> it -> {
+                Map<Object, @Nullable Object> all = new LinkedHashMap<>();
+                it.forEach((name, one) -> all.put(name, doubles(one)));
+                yield all;
+            }
+            case null, default -> value;
+        };
+    }
+
+    @Test
+    void whatIsNoJsonIsRefusedWithThePlace() {
+        for (String wrong : List.of(
+                "",
+                "{",
+                "[1,]",
+                "{\"a\"}",
+                "\"a",
+                "\"\\",
+                "\"\\u00",
+                "\"\\uzzzz\"",
+                "tru",
+                "1 2",
+                "-",
+                "<html>",
+                "[".repeat(99))) {
+            assertThatThrownBy(() -> JsonText.read(wrong))
+                    .as(wrong)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("character");
+        }
+        assertThat(JsonText.read(" [\"\\u0041\\/\\b\", 1.5e3, null] ")).isEqualTo(Arrays.asList("A/\b", 1500.0, null));
     }
 
     @Test

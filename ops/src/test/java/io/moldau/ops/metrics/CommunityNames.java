@@ -64,8 +64,10 @@ final class CommunityNames {
                                             "kafka_server_brokertopicmetrics_messagesin_total",
                                             "kafka_server_brokertopicmetrics_totalfetchrequests_total",
                                             "kafka_server_brokertopicmetrics_totalproducerequests_total",
+                                            "kafka_server_fetch_throttle_time",
                                             "kafka_server_kafkaserver_linux_disk_read_bytes",
                                             "kafka_server_kafkaserver_linux_disk_write_bytes",
+                                            "kafka_server_produce_throttle_time",
                                             "kafka_server_raftmetrics_current_epoch",
                                             "kafka_server_raftmetrics_current_leader",
                                             "kafka_server_raftmetrics_current_state",
@@ -247,8 +249,6 @@ final class CommunityNames {
                                                     "kafka_server_replicafetchermanager_maxlag",
                                                     "kafka_server_replicamanager_underreplicatedpartitions",
                                                     "a replica that is too far behind leaves the in-sync replicas"),
-                                            none("kafka_server_produce_throttle_time", "client quotas: " + LATER),
-                                            none("kafka_server_fetch_throttle_time", "the same"),
                                             none(
                                                     "kafka_server_transaction_coordinator_metrics_partition_load_time_max",
                                                     "transactions: " + LATER)))

@@ -1,10 +1,8 @@
 package io.moldau.ops.node;
 
+import io.moldau.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +19,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private static final long START_SECONDS = 60;
     private static final long STOP_SECONDS = 30;
+
     private static final String LAST_LINE_OF_ANNOUNCEMENT = "  stop  Ctrl-C";
 
     private final Process process;
@@ -177,20 +176,11 @@ public final class NodeProcess implements AutoCloseable {
 
     /// A port below the range that the kernel gives to outgoing connections, so that it is still free after a restart.
     public static int freePort() {
-        return freePort(20_000 + (int) (ProcessHandle.current().pid() % 5_000));
+        return FreePorts.next();
     }
 
-    /// The first free one from `first` on.
+    /// The first one from `first` on.
     public static int freePort(int first) {
-        for (int port = first; port < 32_000; port++) {
-            try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return port;
-            } catch (BindException e) {
-                continue;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        throw new IllegalStateException("No free port between " + first + " and 32000");
+        return FreePorts.from(first);
     }
 }

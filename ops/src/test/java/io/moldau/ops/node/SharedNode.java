@@ -48,6 +48,9 @@ public final class SharedNode implements ParameterResolver {
                     folder.resolve("data"),
                     "num.partitions=1",
                     "offsets.topic.num.partitions=10",
+                    // Members hear of a new assignment with their next heartbeat.
+                    "group.consumer.min.heartbeat.interval.ms=300",
+                    "group.consumer.heartbeat.interval.ms=300",
                     // Checks produce records with timestamps of long ago.
                     "log.retention.ms=-1");
         }

@@ -96,6 +96,27 @@ class CommandLineToolsIT {
     }
 
     @Test
+    void quotas() throws Exception {
+        String client = RUN + "client";
+        tool("ConfigCommand")
+                .with("--alter", "--entity-type", "users", "--entity-default")
+                .with("--entity-type", "clients", "--entity-name", client)
+                .with("--add-config", "producer_byte_rate=1048576,request_percentage=12.5")
+                .succeeds();
+        tool("ConfigCommand")
+                .with("--alter", "--entity-type", "users", "--entity-default")
+                .with("--entity-type", "clients", "--entity-name", client)
+                .with("--delete-config", "request_percentage")
+                .succeeds();
+        assertThat(tool("ConfigCommand")
+                        .with("--describe", "--entity-type", "users", "--entity-default")
+                        .with("--entity-type", "clients", "--entity-name", client)
+                        .succeeds())
+                .contains("producer_byte_rate=1048576.0", "default user-principal", client)
+                .doesNotContain("request_percentage");
+    }
+
+    @Test
     void recordsGroupsAndOffsets(@TempDir Path folder) throws Exception {
         var topic = RUN + "records";
         var group = RUN + "group";
@@ -145,8 +166,8 @@ class CommandLineToolsIT {
         assertThat(tool(groups).with("--delete", "--group", group).succeeds()).contains("successful");
 
         var file = Files.writeString(folder.resolve("delete.json"), """
-                {"version":1,"partitions":[{"topic":"%s","partition":0,"offset":1}]}
-                """.formatted(topic));
+            {"version":1,"partitions":[{"topic":"%s","partition":0,"offset":1}]}
+            """.formatted(topic));
         assertThat(tool("DeleteRecordsCommand")
                         .with("--offset-json-file", file.toString())
                         .succeeds())

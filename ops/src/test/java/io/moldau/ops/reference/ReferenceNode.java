@@ -15,6 +15,9 @@ public final class ReferenceNode implements AutoCloseable {
 
     private static final long START_SECONDS = 120;
 
+    /// A start after a crash reads all logs before it answers.
+    private static final long RECOVERY_SECONDS = 900;
+
     private final Process process;
     private final String bootstrap;
 
@@ -25,6 +28,11 @@ public final class ReferenceNode implements AutoCloseable {
 
     /// Formats the folder, starts the node and waits until it answers.
     public static ReferenceNode start(Path folder, List<String> settings) throws Exception {
+        return start(folder, settings, "");
+    }
+
+    /// The same with one more listener.
+    public static ReferenceNode start(Path folder, List<String> settings, String listener) throws Exception {
         int port = NodeProcess.freePort();
         var bootstrap = "127.0.0.1:" + port;
         var controller = "127.0.0.1:" + NodeProcess.freePort(port + 1);
@@ -32,7 +40,8 @@ public final class ReferenceNode implements AutoCloseable {
                 "process.roles=broker,controller",
                 "node.id=1",
                 "controller.quorum.voters=1@" + controller,
-                "listeners=PLAINTEXT://" + bootstrap + ",CONTROLLER://" + controller,
+                "listeners=PLAINTEXT://" + bootstrap + ",CONTROLLER://" + controller
+                        + (listener.isEmpty() ? "" : "," + listener),
                 "controller.listener.names=CONTROLLER",
                 "log.dirs=" + folder.resolve("data")));
         lines.addAll(settings);
@@ -44,7 +53,7 @@ public final class ReferenceNode implements AutoCloseable {
         if (formatted != 0) {
             throw new IllegalStateException("The reference could not format its folder:\n" + Files.readString(log));
         }
-        return run(file, log, bootstrap);
+        return run(file, log, bootstrap, START_SECONDS);
     }
 
     /// Starts a node again that ended, on the port it had.
@@ -55,14 +64,14 @@ public final class ReferenceNode implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         String bootstrap = listeners.substring("listeners=PLAINTEXT://".length(), listeners.indexOf(','));
-        return run(file, folder.resolve("log"), bootstrap);
+        return run(file, folder.resolve("log"), bootstrap, RECOVERY_SECONDS);
     }
 
-    private static ReferenceNode run(Path file, Path log, String bootstrap) throws Exception {
+    private static ReferenceNode run(Path file, Path log, String bootstrap, long seconds) throws Exception {
         var node = new ReferenceNode(java(log, "kafka.Kafka", file.toString()), bootstrap);
-        try (var admin = Admin.create(
-                Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", START_SECONDS * 1000 + ""))) {
-            admin.describeCluster().nodes().get(START_SECONDS, TimeUnit.SECONDS);
+        try (var admin =
+                Admin.create(Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", seconds * 1000 + ""))) {
+            admin.describeCluster().nodes().get(seconds, TimeUnit.SECONDS);
         } catch (Exception e) {
             node.close();
             throw new IllegalStateException("The reference did not start:\n" + Files.readString(log), e);

@@ -14,6 +14,7 @@ final class ToolParity {
 
     private static final long DEADLINE_SECONDS = 240;
     private static final String TOOLS = "org.apache.kafka.tools.";
+    private static final String OWN_TOOLS = "io.moldau.";
 
     /// What may differ by nature, in this order.
     private static final List<Mask> MASKS = List.of(
@@ -50,7 +51,7 @@ final class ToolParity {
     record Command(String tool, List<String> arguments, String input) {
         String line(String bootstrap, Path folder) {
             var words = new ArrayList<String>();
-            words.add(TOOLS + tool);
+            words.add(tool.startsWith(OWN_TOOLS) ? tool : TOOLS + tool);
             words.add("--bootstrap-server");
             words.add(bootstrap);
             arguments.forEach(word -> words.add(word.replace("FOLDER", folder.toString())));

@@ -175,6 +175,25 @@ class ToolParityIT {
             command("LogDirsCommand", "--describe", "--topic-list", "a.b"),
             command("VerifiableProducer", "--topic", "verified", "--max-messages", "3", "--acks", "-1"),
             command("TopicCommand", "--describe", "--topic", "verified"),
+            command(
+                    "ClientMetricsCommand",
+                    "--alter",
+                    "--name",
+                    "apps",
+                    "--metrics",
+                    "org.apache.kafka.producer.",
+                    "--interval",
+                    "60000",
+                    "--match",
+                    "client_id=app-.*,client_software_name=apache-.*"),
+            command("ClientMetricsCommand", "--alter", "--name", "apps", "--interval", "50"),
+            command("ClientMetricsCommand", "--alter", "--name", "apps", "--match", "color=red"),
+            command("ClientMetricsCommand", "--alter", "--name", "apps", "--match", "client_id=("),
+            command("ClientMetricsCommand", "--describe", "--name", "apps"),
+            command("ClientMetricsCommand", "--describe"),
+            command("ClientMetricsCommand", "--list"),
+            command("ClientMetricsCommand", "--delete", "--name", "apps"),
+            command("ClientMetricsCommand", "--describe", "--name", "apps"),
             command("ClientMetricsCommand", "--list"));
 
     @Test

@@ -63,7 +63,9 @@ class DocumentsTest {
 
     private static Set<String> deadLinks(Path file) throws IOException {
         var dead = new TreeSet<String>();
-        var link = LINK.matcher(FENCE.matcher(Files.readString(file)).replaceAll(""));
+        var text = CODE.matcher(FENCE.matcher(Files.readString(file)).replaceAll(""))
+                .replaceAll("");
+        var link = LINK.matcher(text);
         while (link.find()) {
             if (!Files.exists(file.resolveSibling(link.group(1)))) {
                 dead.add(link.group(1));

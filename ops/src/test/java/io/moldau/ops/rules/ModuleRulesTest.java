@@ -52,6 +52,7 @@ class ModuleRulesTest {
         "io.moldau.log.producer..",
         "io.moldau.metadata.image",
         "io.moldau.metadata.partition..",
+        "io.moldau.metadata.quota..",
         "io.moldau.metadata.controller.op..",
         "io.moldau.broker.coordinator.group.assignor..",
     };

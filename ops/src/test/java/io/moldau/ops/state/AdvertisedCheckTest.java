@@ -35,6 +35,8 @@ class AdvertisedCheckTest {
         assertThat(text("", new Outcome.Unreached("Connection refused")))
                 .contains("gets no answer (Connection refused)", "firewall", "forwarded port");
         assertThat(text("", new Outcome.Foreign("garbage"))).contains("does not speak Kafka (garbage)", "every client");
+        assertThat(text("", new Outcome.Untrusted("no such name")))
+                .contains("the certificate does not fit (no such name)", "names kafka.example");
     }
 
     @Test

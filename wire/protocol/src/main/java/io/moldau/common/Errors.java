@@ -72,7 +72,7 @@ public enum Errors {
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(53, false, "The principal may not use this transactional id."),
     SECURITY_DISABLED(54, false, "Security is not configured on this cluster."),
     OPERATION_NOT_ATTEMPTED(55, false, "The operation was not tried because another one in the same request failed."),
-    KAFKA_STORAGE_ERROR(56, true, "The disk that holds the log failed."),
+    KAFKA_STORAGE_ERROR(56, true, "The disk that holds the log failed, or is full."),
     LOG_DIR_NOT_FOUND(57, false, "The broker has no such log directory."),
     SASL_AUTHENTICATION_FAILED(58, false, "The SASL credentials were not accepted."),
     UNKNOWN_PRODUCER_ID(

@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.moldau.common.acl.HostPattern;
+import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.TimerThread;
 import io.moldau.wire.protocol.FileRecords;
@@ -75,12 +77,13 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
 
+    /// HostPattern reads addresses that are written as numbers; it looks up no name.
     @ArchTest
     static final ArchRule nothingHereOpensAFileOrASocket = noClasses()
             .that()
             .resideInAnyPackage(COMMON, PROTOCOL, RECORD, MESSAGE)
             .and()
-            .doNotBelongToAnyOf(FileRecords.class)
+            .doNotBelongToAnyOf(FileRecords.class, DurableDirectories.class, HostPattern.class)
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.net..", "java.nio.channels..", "java.nio.file..")
                     .or(fileClass()));

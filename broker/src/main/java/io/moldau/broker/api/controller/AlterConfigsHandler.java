@@ -3,13 +3,11 @@ package io.moldau.broker.api.controller;
 import io.moldau.broker.api.controller.ConfigChanges.Change;
 import io.moldau.broker.api.controller.ConfigChanges.Resource;
 import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.metadata.image.ConfigResource;
-import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData.AlterConfigsResource;
 import io.moldau.wire.message.AlterConfigsResponseData;
@@ -19,80 +17,110 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// AlterConfigs, versions 0 to 2: replaces all settings of a resource. Older than IncrementalAlterConfigs, and still
 /// what many libraries send.
 public final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequestData> {
 
-    private final Forwarder forwarder;
-    private final MetadataCache cache;
-    private final int localId;
+    private final ConfigForwarding forwarding;
+    private final LocalBroker local;
 
-    public AlterConfigsHandler(Forwarder forwarder, MetadataCache cache, int localId) {
-        this.forwarder = forwarder;
-        this.cache = cache;
-        this.localId = localId;
+    public AlterConfigsHandler(Forwarder forwarder, MetadataCache cache, LocalBroker local) {
+        this.forwarding = new ConfigForwarding(forwarder, cache, local);
+        this.local = local;
     }
 
     @Override
     public void handle(RequestContext context, AlterConfigsRequestData request) {
         List<AlterConfigsResource> resources = request.resources();
         Map<Integer, ApiError> refused = ConfigChanges.refused(
-                resources.stream().map(AlterConfigsHandler::changes).toList(), localId);
-        List<AlterConfigsResource> passedOn = new ArrayList<>();
-        List<AlterConfigsResourceResponse> responses = new ArrayList<>();
+                resources.stream().map(AlterConfigsHandler::changes).toList(), local);
+        List<ConfigForwarding.Part<AlterConfigsResource>> passedOn = new ArrayList<>();
+        var changing = new Changing(context, request);
         for (int i = 0; i < resources.size(); i++) {
+            AlterConfigsResource resource = resources.get(i);
             ApiError error = refused.get(i);
-            if (error != null) {
-                responses.add(result(resources.get(i), error));
-            } else if (resources.get(i).resourceType() == ConfigResource.Type.BROKER_LOGGER.code()) {
-                responses.add(result(resources.get(i), LoggerChanges.ONE_BY_ONE));
-            } else {
-                passedOn.add(resources.get(i));
+            if (error == null) {
+                error = resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.code()
+                        ? LoggerChanges.ONE_BY_ONE
+                        : ConfigChanges.refusal(context.rights(), resource.resourceType(), resource.resourceName());
             }
+            if (error.isFailure()) {
+                changing.settle(resource, error);
+                continue;
+            }
+            Map<String, String> settings = settings(resource);
+            passedOn.add(new ConfigForwarding.Part<>(
+                    resource.resourceType(), resource.resourceName(), resource, now -> settings, settings::equals));
         }
-        if (passedOn.isEmpty()) {
-            context.respond(new AlterConfigsResponseData().setResponses(responses));
-            return;
-        }
-        forwarder.forward(
-                context,
-                new AlterConfigsRequestData().setResources(passedOn).setValidateOnly(request.validateOnly()),
-                IncrementalAlterConfigsHandler.TIMEOUT_MS,
-                answer -> {
-                    List<AlterConfigsResourceResponse> decided =
-                            answer instanceof AlterConfigsResponseData data ? data.responses() : List.of();
-                    responses.addAll(decided);
-                    cache.whenImage(
-                            image -> request.validateOnly() || isVisible(image.configs(), passedOn, decided),
-                            Forwarder.deadline(context, IncrementalAlterConfigsHandler.VISIBLE_WAIT_MS),
-                            image -> LateAnswer.give(
-                                    context,
-                                    () -> context.respond(new AlterConfigsResponseData().setResponses(responses))));
-                },
-                failure -> context.respond(errorResponse(context, request, failure)));
+        forwarding.forward(changing, passedOn);
     }
 
-    private static boolean isVisible(
-            ConfigurationsImage configs,
-            List<AlterConfigsResource> resources,
-            List<AlterConfigsResourceResponse> decided) {
-        return resources.stream()
-                .filter(resource -> decided.stream()
-                        .anyMatch(response -> response.errorCode() == 0
-                                && response.resourceType() == resource.resourceType()
-                                && response.resourceName().equals(resource.resourceName())))
-                .allMatch(resource -> {
-                    Map<String, String> wanted = new HashMap<>();
-                    resource.configs().forEach(config -> {
-                        String value = config.value();
-                        if (value != null) {
-                            wanted.put(config.name(), value);
-                        }
-                    });
-                    return wanted.equals(configs.overrides(new ConfigResource(
-                            ConfigResource.Type.forCode(resource.resourceType()), resource.resourceName())));
-                });
+    private final class Changing implements ConfigForwarding.Exchange<AlterConfigsResource> {
+        private final RequestContext context;
+        private final AlterConfigsRequestData asked;
+        private final List<AlterConfigsResourceResponse> responses = new ArrayList<>();
+
+        Changing(RequestContext context, AlterConfigsRequestData asked) {
+            this.context = context;
+            this.asked = asked;
+        }
+
+        @Override
+        public RequestContext context() {
+            return context;
+        }
+
+        @Override
+        public boolean validateOnly() {
+            return asked.validateOnly();
+        }
+
+        @Override
+        public Message request(List<AlterConfigsResource> resources) {
+            return new AlterConfigsRequestData().setResources(resources).setValidateOnly(asked.validateOnly());
+        }
+
+        @Override
+        public void settle(AlterConfigsResource resource, ApiError error) {
+            responses.add(result(resource, error));
+        }
+
+        @Override
+        public Set<ConfigResource> decided(Message answer) {
+            List<AlterConfigsResourceResponse> decided =
+                    answer instanceof AlterConfigsResponseData data ? data.responses() : List.of();
+            responses.addAll(decided);
+            return decided.stream()
+                    .filter(response -> response.errorCode() == 0)
+                    .map(response -> new ConfigResource(
+                            ConfigResource.Type.forCode(response.resourceType()), response.resourceName()))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public void respond() {
+            context.respond(new AlterConfigsResponseData().setResponses(responses));
+        }
+
+        @Override
+        public void fail(ApiException failure) {
+            context.respond(errorResponse(context, asked, failure));
+        }
+    }
+
+    /// What the resource will have, and nothing else.
+    private static Map<String, String> settings(AlterConfigsResource resource) {
+        Map<String, String> settings = new HashMap<>();
+        resource.configs().forEach(config -> {
+            String value = config.value();
+            if (value != null) {
+                settings.put(config.name(), value);
+            }
+        });
+        return settings;
     }
 
     private static Resource changes(AlterConfigsResource resource) {

@@ -1,10 +1,16 @@
 package io.moldau.broker.api.controller;
 
 import io.moldau.broker.api.metadata.BrokerResources;
+import io.moldau.broker.api.metadata.ConfigRights;
+import io.moldau.broker.config.CordonedLogDirs;
+import io.moldau.broker.config.LogKeys;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.ConfigResource;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Both requests that change configuration are brought into this form.
 final class ConfigChanges {
 
-    /// One setting to change; the value is null to remove it.
+    /// One setting to change.
+    ///
+    /// @param removes whether it takes something away: the setting, or what the value names
     record Change(String name, @Nullable String value, boolean removes) {}
 
     /// One resource of a request, in the request's order.
@@ -29,7 +37,7 @@ final class ConfigChanges {
     private ConfigChanges() {}
 
     /// The resources that must not be passed on, by their index in the request, each with the reason.
-    static Map<Integer, ApiError> refused(List<Resource> resources, int localId) {
+    static Map<Integer, ApiError> refused(List<Resource> resources, LocalBroker local) {
         Map<Integer, ApiError> refused = new LinkedHashMap<>();
         Map<List<Object>, Integer> seen = new HashMap<>();
         for (int i = 0; i < resources.size(); i++) {
@@ -43,7 +51,7 @@ final class ConfigChanges {
                 continue;
             }
             try {
-                check(resource, localId);
+                check(resource, local);
             } catch (ApiException e) {
                 refused.put(i, e.toApiError());
             }
@@ -51,7 +59,17 @@ final class ConfigChanges {
         return refused;
     }
 
-    private static void check(Resource resource, int localId) {
+    /// Whether the sender may change the settings of the resource.
+    static ApiError refusal(Rights rights, byte type, String name) {
+        try {
+            ConfigRights.demand(rights, AclOperation.ALTER_CONFIGS, type, name);
+            return ApiError.NONE;
+        } catch (ApiException e) {
+            return e.toApiError();
+        }
+    }
+
+    private static void check(Resource resource, LocalBroker local) {
         if (!ConfigResource.Type.exists(resource.type())) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
@@ -60,7 +78,10 @@ final class ConfigChanges {
         }
         ConfigResource.Type type = ConfigResource.Type.forCode(resource.type());
         if (type == ConfigResource.Type.BROKER && !resource.name().isEmpty()) {
-            BrokerResources.checkLocal(resource.name(), localId, true);
+            BrokerResources.checkLocal(resource.name(), local.id(), true);
+            if (local.id() != BrokerResources.ANY) {
+                checkCordoned(resource.changes(), local.logDirs());
+            }
         }
         Set<String> names = new HashSet<>();
         List<String> twice = new ArrayList<>();
@@ -80,6 +101,19 @@ final class ConfigChanges {
         if (!withoutValue.isEmpty()) {
             throw new ApiException(
                     Errors.INVALID_REQUEST, "Null value not supported for: " + String.join(", ", withoutValue));
+        }
+    }
+
+    private static void checkCordoned(List<Change> changes, List<Path> logDirs) {
+        for (Change change : changes) {
+            String value = change.value();
+            if (value != null && !change.removes() && change.name().equals(LogKeys.CORDONED_LOG_DIRS.name())) {
+                String reason =
+                        CordonedLogDirs.reasonAgainst(LogKeys.LOG_DIRS.type().parse(change.name(), value), logDirs);
+                if (!reason.isEmpty()) {
+                    throw new ApiException(Errors.INVALID_REQUEST, reason);
+                }
+            }
         }
     }
 }

@@ -5,6 +5,8 @@ import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.wire.message.CreatePartitionsRequestData;
@@ -30,15 +32,39 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
 
     @Override
     public void handle(RequestContext context, CreatePartitionsRequestData request) {
+        List<CreatePartitionsTopic> allowed = new ArrayList<>();
+        List<CreatePartitionsTopicResult> refused = new ArrayList<>();
+        for (CreatePartitionsTopic topic : request.topics()) {
+            if (context.rights().allowTopic(AclOperation.ALTER, topic.name())) {
+                allowed.add(topic);
+            } else {
+                refused.add(new CreatePartitionsTopicResult()
+                        .setName(topic.name())
+                        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+            }
+        }
+        request.setTopics(allowed);
+        if (allowed.isEmpty() && !refused.isEmpty()) {
+            context.respond(new CreatePartitionsResponseData().setResults(refused));
+            return;
+        }
         forwarder.forward(
                 context,
                 request,
                 request.timeoutMs(),
-                answer -> respond(context, request, answer),
+                answer -> respond(context, request, refused, answer),
                 failure -> context.respond(errorResponse(context, request, failure)));
     }
 
-    private void respond(RequestContext context, CreatePartitionsRequestData request, Message answer) {
+    private void respond(
+            RequestContext context,
+            CreatePartitionsRequestData request,
+            List<CreatePartitionsTopicResult> refused,
+            Message answer) {
+        if (answer instanceof CreatePartitionsResponseData data && !refused.isEmpty()) {
+            refused.addAll(0, data.results());
+            data.setResults(refused);
+        }
         if (request.validateOnly() || !(answer instanceof CreatePartitionsResponseData data)) {
             context.respond(answer);
             return;

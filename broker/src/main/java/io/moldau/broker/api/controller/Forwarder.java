@@ -37,7 +37,11 @@ public final class Forwarder {
         controller
                 .forward(
                         new ControllerContext(
-                                context.principal(), context.clientAddress(), context.apiVersion(), deadlineNanos),
+                                context.principal(),
+                                context.clientId(),
+                                context.clientAddress(),
+                                context.apiVersion(),
+                                deadlineNanos),
                         request)
                 .whenComplete((answer, failure) -> LateAnswer.give(context, () -> {
                     if (failure == null) {

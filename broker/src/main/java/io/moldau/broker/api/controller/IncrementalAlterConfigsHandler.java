@@ -3,13 +3,11 @@ package io.moldau.broker.api.controller;
 import io.moldau.broker.api.controller.ConfigChanges.Change;
 import io.moldau.broker.api.controller.ConfigChanges.Resource;
 import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.metadata.image.ConfigResource;
-import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -19,35 +17,29 @@ import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// IncrementalAlterConfigs, versions 0 and 1: sets, removes, and extends single settings (KIP-339).
 public final class IncrementalAlterConfigsHandler implements RequestHandler<IncrementalAlterConfigsRequestData> {
-
-    /// The request carries no time-out of its own.
-    static final long TIMEOUT_MS = 30_000;
 
     private static final byte SET = 0;
     private static final byte DELETE = 1;
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
-    /// How long an answer may wait for this broker's metadata to show the change. A change that another one overtakes
-    /// never shows.
-    static final long VISIBLE_WAIT_MS = 1_000;
-
-    private final Forwarder forwarder;
-    private final MetadataCache cache;
-    private final int localId;
+    private final ConfigForwarding forwarding;
+    private final LocalBroker local;
     private final LoggerChanges loggers;
 
     public IncrementalAlterConfigsHandler(
-            Forwarder forwarder, MetadataCache cache, int localId, LoggerChanges loggers) {
-        this.forwarder = forwarder;
-        this.cache = cache;
-        this.localId = localId;
+            Forwarder forwarder, MetadataCache cache, LocalBroker local, LoggerChanges loggers) {
+        this.forwarding = new ConfigForwarding(forwarder, cache, local);
+        this.local = local;
         this.loggers = loggers;
     }
 
@@ -55,58 +47,100 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler<Incr
     public void handle(RequestContext context, IncrementalAlterConfigsRequestData request) {
         List<AlterConfigsResource> resources = request.resources();
         Map<Integer, ApiError> refused = ConfigChanges.refused(
-                resources.stream().map(IncrementalAlterConfigsHandler::changes).toList(), localId);
-        List<AlterConfigsResource> passedOn = new ArrayList<>();
-        List<AlterConfigsResourceResponse> responses = new ArrayList<>();
+                resources.stream().map(IncrementalAlterConfigsHandler::changes).toList(), local);
+        List<ConfigForwarding.Part<AlterConfigsResource>> passedOn = new ArrayList<>();
+        var changing = new Changing(context, request);
         for (int i = 0; i < resources.size(); i++) {
-            ApiError error = refused.get(i);
             AlterConfigsResource resource = resources.get(i);
-            if (error != null) {
-                responses.add(result(resource, error));
+            ApiError error = refused.get(i);
+            if (error == null) {
+                error = ConfigChanges.refusal(context.rights(), resource.resourceType(), resource.resourceName());
+            }
+            if (error.isFailure()) {
+                changing.settle(resource, error);
             } else if (resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.code()) {
-                responses.add(result(resource, loggers.change(resource, request.validateOnly())));
+                changing.settle(resource, loggers.change(resource, request.validateOnly()));
             } else if (resource.configs().isEmpty()) {
-                responses.add(result(resource, ApiError.NONE));
+                changing.settle(resource, ApiError.NONE);
             } else {
-                passedOn.add(resource);
+                passedOn.add(new ConfigForwarding.Part<>(
+                        resource.resourceType(),
+                        resource.resourceName(),
+                        resource,
+                        now -> changed(now, resource.configs()),
+                        overrides -> isVisible(overrides, resource.configs())));
             }
         }
-        if (passedOn.isEmpty()) {
-            context.respond(new IncrementalAlterConfigsResponseData().setResponses(responses));
-            return;
-        }
-        forwarder.forward(
-                context,
-                new IncrementalAlterConfigsRequestData().setResources(passedOn).setValidateOnly(request.validateOnly()),
-                TIMEOUT_MS,
-                answer -> {
-                    List<AlterConfigsResourceResponse> decided =
-                            answer instanceof IncrementalAlterConfigsResponseData data ? data.responses() : List.of();
-                    responses.addAll(decided);
-                    cache.whenImage(
-                            image -> request.validateOnly() || isVisible(image.configs(), passedOn, decided),
-                            Forwarder.deadline(context, VISIBLE_WAIT_MS),
-                            image -> LateAnswer.give(
-                                    context,
-                                    () -> context.respond(
-                                            new IncrementalAlterConfigsResponseData().setResponses(responses))));
-                },
-                failure -> context.respond(errorResponse(context, request, failure)));
+        forwarding.forward(changing, passedOn);
     }
 
-    private static boolean isVisible(
-            ConfigurationsImage configs,
-            List<AlterConfigsResource> resources,
-            List<AlterConfigsResourceResponse> decided) {
-        return resources.stream()
-                .filter(resource -> decided.stream()
-                        .anyMatch(response -> response.errorCode() == 0
-                                && response.resourceType() == resource.resourceType()
-                                && response.resourceName().equals(resource.resourceName())))
-                .allMatch(resource -> isVisible(
-                        configs.overrides(new ConfigResource(
-                                ConfigResource.Type.forCode(resource.resourceType()), resource.resourceName())),
-                        resource.configs()));
+    private final class Changing implements ConfigForwarding.Exchange<AlterConfigsResource> {
+        private final RequestContext context;
+        private final IncrementalAlterConfigsRequestData asked;
+        private final List<AlterConfigsResourceResponse> responses = new ArrayList<>();
+
+        Changing(RequestContext context, IncrementalAlterConfigsRequestData asked) {
+            this.context = context;
+            this.asked = asked;
+        }
+
+        @Override
+        public RequestContext context() {
+            return context;
+        }
+
+        @Override
+        public boolean validateOnly() {
+            return asked.validateOnly();
+        }
+
+        @Override
+        public Message request(List<AlterConfigsResource> resources) {
+            return new IncrementalAlterConfigsRequestData()
+                    .setResources(resources)
+                    .setValidateOnly(asked.validateOnly());
+        }
+
+        @Override
+        public void settle(AlterConfigsResource resource, ApiError error) {
+            responses.add(result(resource, error));
+        }
+
+        @Override
+        public Set<ConfigResource> decided(Message answer) {
+            List<AlterConfigsResourceResponse> decided =
+                    answer instanceof IncrementalAlterConfigsResponseData data ? data.responses() : List.of();
+            responses.addAll(decided);
+            return decided.stream()
+                    .filter(response -> response.errorCode() == 0)
+                    .map(response -> new ConfigResource(
+                            ConfigResource.Type.forCode(response.resourceType()), response.resourceName()))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public void respond() {
+            context.respond(new IncrementalAlterConfigsResponseData().setResponses(responses));
+        }
+
+        @Override
+        public void fail(ApiException failure) {
+            context.respond(errorResponse(context, asked, failure));
+        }
+    }
+
+    /// Without what is added to lists and taken from them: no list names a key store.
+    private static Map<String, String> changed(Map<String, String> now, List<AlterableConfig> changes) {
+        Map<String, String> next = new HashMap<>(now);
+        for (AlterableConfig change : changes) {
+            String value = change.value();
+            if (change.configOperation() == DELETE) {
+                next.remove(change.name());
+            } else if (change.configOperation() == SET && value != null) {
+                next.put(change.name(), value);
+            }
+        }
+        return next;
     }
 
     private static boolean isVisible(Map<String, String> overrides, List<AlterableConfig> changes) {
@@ -133,7 +167,10 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler<Incr
                 resource.resourceType(),
                 resource.resourceName(),
                 resource.configs().stream()
-                        .map(config -> new Change(config.name(), config.value(), config.configOperation() == DELETE))
+                        .map(config -> new Change(
+                                config.name(),
+                                config.value(),
+                                config.configOperation() == DELETE || config.configOperation() == SUBTRACT))
                         .toList());
     }
 

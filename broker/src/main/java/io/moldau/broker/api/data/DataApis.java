@@ -3,6 +3,8 @@ package io.moldau.broker.api.data;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.share.ShareGroupSettings;
+import io.moldau.broker.share.ShareSessions;
 import io.moldau.broker.transaction.TransactionVerification;
 import io.moldau.common.time.Time;
 import io.moldau.wire.message.DeleteRecordsRequestData;
@@ -10,6 +12,8 @@ import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.ListOffsetsRequestData;
 import io.moldau.wire.message.OffsetForLeaderEpochRequestData;
 import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ShareAcknowledgeRequestData;
+import io.moldau.wire.message.ShareFetchRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import java.util.concurrent.Executor;
 
@@ -34,6 +38,9 @@ public final class DataApis {
             int fetchMaxBytes,
             ReadReplicas readReplicas,
             TransactionVerification verification) {}
+
+    /// What the APIs of share consumers need besides.
+    public record ShareServices(ShareSessions sessions, ShareGroupSettings settings) {}
 
     public static void register(RequestRouter.Builder router, Services services) {
         router.on(
@@ -63,5 +70,21 @@ public final class DataApis {
                         ApiKey.DELETE_RECORDS,
                         DeleteRecordsRequestData.class,
                         new DeleteRecordsHandler(services.partitions(), services.diskThreads()));
+    }
+
+    /// Adds what share consumers read by (KIP-932).
+    public static void registerShare(RequestRouter.Builder router, Services services, ShareServices share) {
+        var shared = new PendingShareFetch.Services(
+                services.partitions(),
+                share.sessions(),
+                share.settings(),
+                services.diskThreads(),
+                new FileReads(services.memory()),
+                services.time());
+        router.on(
+                        ApiKey.SHARE_FETCH,
+                        ShareFetchRequestData.class,
+                        new ShareFetchHandler(shared, services.fetchMaxBytes()))
+                .on(ApiKey.SHARE_ACKNOWLEDGE, ShareAcknowledgeRequestData.class, new ShareAcknowledgeHandler(shared));
     }
 }

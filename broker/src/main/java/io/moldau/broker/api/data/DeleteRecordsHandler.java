@@ -10,6 +10,7 @@ import io.moldau.broker.request.RequestTasks;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -74,6 +75,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
         List<Deleted> delete() {
             var undecided = new ArrayList<Deleted>();
             for (DeleteRecordsTopic topic : request.topics()) {
+                boolean allowed = context.rights().allowTopic(AclOperation.DELETE, topic.name());
                 var answers = new ArrayList<DeleteRecordsPartitionResult>();
                 response.topics()
                         .add(new DeleteRecordsTopicResult()
@@ -84,6 +86,10 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                             .setPartitionIndex(it.partitionIndex())
                             .setLowWatermark(-1L);
                     answers.add(answer);
+                    if (!allowed) {
+                        answer.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                        continue;
+                    }
                     try {
                         Deleted deleted = delete(topic.name(), it, answer);
                         answer.setLowWatermark(deleted.partition().lowWatermark());

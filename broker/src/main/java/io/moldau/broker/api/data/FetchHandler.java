@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.quota.Allowance;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -41,7 +42,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             int maxBytes,
             ReadReplicas readReplicas) {
         this.sessions = sessions;
-        this.services = new PendingFetch.Services(partitions, readers, new FileReads(memory), time, readReplicas);
+        this.services =
+                new PendingFetch.Services(partitions, sessions, readers, new FileReads(memory), time, readReplicas);
         this.maxBytes = maxBytes;
     }
 
@@ -162,7 +164,15 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
     private void start(RequestContext context, FetchRequestData request, FetchSession session, boolean full) {
         int replicaId = replicaId(context, request);
+        if (replicaId >= 0) {
+            context.exemptFromQuotas();
+        }
+        // An answer that is larger than all the quota has room for would be held back for ever.
+        Allowance quota = context.allowances().fetch();
         int most = Math.min(request.maxBytes(), maxBytes);
+        if (quota != null) {
+            most = (int) Math.min(most, quota.mostAtOnce());
+        }
         FetchIsolation isolation = replicaId >= 0
                 ? FetchIsolation.LOG_END
                 : request.isolationLevel() == READ_COMMITTED

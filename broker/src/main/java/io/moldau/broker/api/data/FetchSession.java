@@ -42,7 +42,6 @@ final class FetchSession {
     private int epoch = INITIAL_EPOCH;
     private boolean closed;
     private boolean watching;
-    private final ColdReadCredit credit = new ColdReadCredit();
 
     /// @param usesTopicIds whether its client names topics by id
     /// @param privileged whether its client is a follower
@@ -91,10 +90,6 @@ final class FetchSession {
     /// Epochs run from 1 to the largest integer and begin again at 1.
     void advanceEpoch() {
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
-    }
-
-    ColdReadCredit credit() {
-        return credit;
     }
 
     int size() {

@@ -47,6 +47,18 @@ final class FileReads {
         }
     }
 
+    /// The same records in memory, however many. Takes over the reference.
+    RecordBytes inMemory(RecordBytes records) throws IOException {
+        if (!(records instanceof FileRecords file)) {
+            return records;
+        }
+        try {
+            return load(file);
+        } finally {
+            file.release();
+        }
+    }
+
     private BufferRecords load(FileRecords file) throws IOException {
         MemorySource.Block block = memory.allocate(file.sizeInBytes());
         try {

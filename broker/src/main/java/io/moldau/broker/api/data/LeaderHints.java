@@ -1,8 +1,11 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.common.Endpoint;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,20 @@ final class LeaderHints {
                 nodes.put(brokerId, new Node(brokerId, endpoint.host(), endpoint.port(), broker.rack()));
             }
         }
+    }
+
+    /// Who leads a partition that was asked for in vain, and names that broker; null where the error says nothing
+    /// about leaders.
+    @Nullable
+    PartitionRegistration leaderAfter(Errors error, Uuid topicId, int partition) {
+        if (error != Errors.NOT_LEADER_OR_FOLLOWER && error != Errors.FENCED_LEADER_EPOCH) {
+            return null;
+        }
+        PartitionRegistration registration = image.topics().partition(topicId, partition);
+        if (registration != null) {
+            add(registration.leader());
+        }
+        return registration;
     }
 
     List<Node> nodes() {

@@ -8,6 +8,7 @@ import io.moldau.broker.request.RequestTasks;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
@@ -85,6 +86,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         Set<TopicPartition> twice = namedTwice(request);
         var response = new ListOffsetsResponseData();
         for (ListOffsetsTopic topic : request.topics()) {
+            boolean allowed = context.rights().allowTopic(AclOperation.DESCRIBE, topic.name());
             var answers = new ArrayList<ListOffsetsPartitionResponse>();
             response.topics()
                     .add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(answers));
@@ -95,6 +97,10 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                         .setOffset(UNKNOWN)
                         .setLeaderEpoch(UNKNOWN_EPOCH);
                 answers.add(answer);
+                if (!allowed) {
+                    answer.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                    continue;
+                }
                 try {
                     var partition = new TopicPartition(topic.name(), it.partitionIndex());
                     if (twice.contains(partition)) {

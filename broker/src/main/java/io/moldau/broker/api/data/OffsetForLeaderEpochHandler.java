@@ -8,6 +8,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.OffsetAndEpoch;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.OffsetForLeaderEpochRequestData;
 import io.moldau.wire.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import io.moldau.wire.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
@@ -28,7 +29,10 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetF
     @Override
     public void handle(RequestContext context, OffsetForLeaderEpochRequestData request) {
         var response = new OffsetForLeaderEpochResponseData();
+        // Followers ask for all, consumers for what they may know of (KIP-320).
+        boolean isNode = context.rights().mayCluster(AclOperation.CLUSTER_ACTION);
         for (OffsetForLeaderTopic topic : request.topics()) {
+            boolean allowed = isNode || context.rights().allowTopic(AclOperation.DESCRIBE, topic.topic());
             var answers = new ArrayList<EpochEndOffset>();
             response.topics()
                     .add(new OffsetForLeaderTopicResult()
@@ -40,6 +44,10 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetF
                         .setLeaderEpoch(-1)
                         .setEndOffset(-1L);
                 answers.add(answer);
+                if (!allowed) {
+                    answer.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                    continue;
+                }
                 try {
                     Partition partition = partitions.online(new TopicPartition(topic.topic(), it.partition()));
                     Errors refused = partition.checkLeader(it.currentLeaderEpoch());

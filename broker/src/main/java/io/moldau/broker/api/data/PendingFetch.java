@@ -10,6 +10,7 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.FetchResponseData;
@@ -42,7 +43,12 @@ final class PendingFetch implements Runnable {
     /// @param readers threads that may wait for the disk
     /// @param readReplicas which replica a consumer should rather read from
     record Services(
-            PartitionRegistry partitions, Executor readers, FileReads files, Time time, ReadReplicas readReplicas) {}
+            PartitionRegistry partitions,
+            FetchSessions sessions,
+            Executor readers,
+            FileReads files,
+            Time time,
+            ReadReplicas readReplicas) {}
 
     /// What the client asked for, apart from the partitions.
     ///
@@ -185,7 +191,7 @@ final class PendingFetch implements Runnable {
                 boolean mayWaitForDisk = !onEventLoop;
                 session.collectChanges();
                 if (bindAll() && onEventLoop) {
-                    if (!session.credit().spend()) {
+                    if (!context.coldReads().spend()) {
                         services.readers().execute(() -> look(false));
                         return;
                     }
@@ -237,6 +243,9 @@ final class PendingFetch implements Runnable {
         }
         if (session.id() == FetchSession.NO_ID) {
             session.close();
+        } else if (response.throttleTimeMs() > 0 && terms.full()) {
+            // The client was not told of the session, and begins another one.
+            services.sessions().remove(session.id());
         }
         context.respond(response);
     }
@@ -253,6 +262,9 @@ final class PendingFetch implements Runnable {
                 String topic = session.usesTopicIds()
                         ? services.partitions().topicName(entry.key.topicId())
                         : entry.key.topic();
+                if (!mayFetch(topic)) {
+                    throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED);
+                }
                 partition = services.partitions().online(new TopicPartition(topic, entry.key.partition()));
                 if (session.usesTopicIds() && !partition.topicId().equals(entry.key.topicId())) {
                     throw new ApiException(Errors.INCONSISTENT_TOPIC_ID);
@@ -266,6 +278,12 @@ final class PendingFetch implements Runnable {
             }
         }
         return cold;
+    }
+
+    private boolean mayFetch(String topic) {
+        return terms.isFollower()
+                ? context.rights().allowCluster(AclOperation.CLUSTER_ACTION)
+                : context.rights().allowTopic(AclOperation.READ, topic);
     }
 
     /// Reads the queued partitions. Null if the client is better served by waiting.
@@ -292,16 +310,28 @@ final class PendingFetch implements Runnable {
             decisive |= found.isDecisive(terms.isFollower(), highWatermarkMatters);
         }
         if (!over && !session.isClosed() && !decisive && total < terms.minBytes()) {
-            for (Found found : all) {
-                found.release();
-                if (terms.full() || found.isNews() || found.isWorthAnotherLook()) {
-                    session.enqueue(found.entry());
-                }
-            }
+            putBack(all);
             missingBytes.set(terms.minBytes() - total);
             return null;
         }
+        int throttleMs =
+                AnswerQuota.use(context, total, all.size(), services.time().nanoseconds());
+        if (throttleMs > 0) {
+            putBack(all);
+            return new FetchResponseData()
+                    .setThrottleTimeMs(throttleMs)
+                    .setSessionId(terms.full() ? FetchSession.NO_ID : session.id());
+        }
         return respond(all);
+    }
+
+    private void putBack(List<Found> all) {
+        for (Found found : all) {
+            found.release();
+            if (terms.full() || found.isNews() || found.isWorthAnotherLook()) {
+                session.enqueue(found.entry());
+            }
+        }
     }
 
     private PartitionRead read(FetchedPartition entry, int maxBytes, long before, boolean mayWaitForDisk) {
@@ -327,7 +357,7 @@ final class PendingFetch implements Runnable {
         }
         try {
             RecordBytes ready = services.files().ready(data.records(), before);
-            session.credit().measured(ready.sizeInBytes(), services.time().nanoseconds() - startNanos);
+            context.coldReads().measured(ready.sizeInBytes(), services.time().nanoseconds() - startNanos);
             return new PartitionRead.Data(
                     data.highWatermark(),
                     data.lastStableOffset(),

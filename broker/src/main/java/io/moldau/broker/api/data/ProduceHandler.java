@@ -11,7 +11,10 @@ import io.moldau.broker.transaction.TransactionVerification;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.log.AppendOutcome;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
@@ -100,7 +103,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         }
 
         void run() {
+            boolean mayTransact = !hasTransactionOfAnother();
             for (TopicProduceData topic : request.topicData()) {
+                boolean allowed = mayTransact && mayWrite(topic);
                 var answers = new ArrayList<PartitionProduceResponse>(
                         topic.partitionData().size());
                 response.responses()
@@ -116,6 +121,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                             .setLogStartOffset(-1L);
                     answers.add(answer);
                     try {
+                        if (!allowed) {
+                            throw refusal(mayTransact);
+                        }
                         produce(topic, data, answer);
                     } catch (ApiException e) {
                         fail(answer, e.error(), e.getMessage());
@@ -130,6 +138,42 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 }
             }
             decided();
+        }
+
+        /// Whether there are records of a transaction whose id the sender may not use. Then none are taken, as in
+        /// Kafka.
+        private boolean hasTransactionOfAnother() {
+            String id = request.transactionalId();
+            return id != null
+                    && hasTransactionalRecords()
+                    && !context.rights().allow(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
+        }
+
+        private boolean hasTransactionalRecords() {
+            for (TopicProduceData topic : request.topicData()) {
+                for (PartitionProduceData data : topic.partitionData()) {
+                    if (data.records() instanceof BufferRecords records
+                            && records.sizeInBytes() >= RecordBatch.HEADER_SIZE
+                            && isTransactional(records)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+
+        private boolean mayWrite(TopicProduceData topic) {
+            if (context.apiVersion() < TOPIC_ID_VERSION) {
+                return context.rights().allowTopic(AclOperation.WRITE, topic.name());
+            }
+            TopicImage known = partitions.image().topics().topic(topic.topicId());
+            // An id that nobody knows is refused for that reason.
+            return known == null || context.rights().allowTopic(AclOperation.WRITE, known.name());
+        }
+
+        private static ApiException refusal(boolean mayTransact) {
+            return new ApiException(
+                    mayTransact ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         }
 
         private void produce(TopicProduceData topic, PartitionProduceData data, PartitionProduceResponse answer) {

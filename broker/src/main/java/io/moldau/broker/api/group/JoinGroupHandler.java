@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.JoinGroupRequestData;
 
 /// JoinGroup, versions 0 to 9: 1 adds the rebalance time-out, 4 hands out member ids first (KIP-394), 5 knows static
@@ -20,6 +21,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
 
     @Override
     public void handle(RequestContext context, JoinGroupRequestData request) {
+        GroupApis.demand(context, AclOperation.READ, request.groupId());
         coordinator.join(GroupApis.member(context), request, response -> {
             if (context.apiVersion() < NULLABLE_PROTOCOL_VERSION && response.protocolName() == null) {
                 response.setProtocolName("");

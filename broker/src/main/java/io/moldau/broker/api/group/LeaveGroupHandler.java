@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.LeaveGroupRequestData;
 import io.moldau.wire.message.LeaveGroupRequestData.MemberIdentity;
 import io.moldau.wire.message.LeaveGroupResponseData;
@@ -22,6 +23,7 @@ final class LeaveGroupHandler implements RequestHandler<LeaveGroupRequestData> {
 
     @Override
     public void handle(RequestContext context, LeaveGroupRequestData request) {
+        GroupApis.demand(context, AclOperation.READ, request.groupId());
         if (context.apiVersion() >= SEVERAL_MEMBERS_VERSION) {
             coordinator.leave(request, context::respond);
             return;

@@ -3,6 +3,8 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.message.ListGroupsRequestData;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +22,17 @@ final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
 
     @Override
     public void handle(RequestContext context, ListGroupsRequestData request) {
-        coordinator.list(lowerCase(request.statesFilter()), lowerCase(request.typesFilter()), context::respond);
+        var rights = context.rights();
+        // Who may describe the cluster sees all groups, as before there were rights on single ones.
+        boolean all = rights.mayCluster(AclOperation.DESCRIBE);
+        coordinator.list(lowerCase(request.statesFilter()), lowerCase(request.typesFilter()), response -> {
+            if (!all) {
+                response.setGroups(response.groups().stream()
+                        .filter(group -> rights.may(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                        .toList());
+            }
+            context.respond(response);
+        });
     }
 
     private static Set<String> lowerCase(List<String> names) {

@@ -3,7 +3,10 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.image.TopicsImage;
@@ -13,6 +16,7 @@ import io.moldau.wire.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -36,7 +40,9 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequestDat
 
     @Override
     public void handle(RequestContext context, OffsetCommitRequestData request) {
-        var refused = keepExisting(request, image.get().topics(), context.apiVersion() >= TOPIC_IDS_VERSION);
+        GroupApis.demand(context, AclOperation.READ, request.groupId());
+        var refused =
+                keepUsable(request, image.get().topics(), context.rights(), context.apiVersion() >= TOPIC_IDS_VERSION);
         if (request.topics().isEmpty()) {
             context.respond(new OffsetCommitResponseData().setTopics(refused));
             return;
@@ -47,13 +53,43 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequestDat
         });
     }
 
-    /// Takes out of the request what does not exist, and gives that with its errors.
-    static List<OffsetCommitResponseTopic> keepExisting(
-            OffsetCommitRequestData request, TopicsImage topics, boolean byId) {
+    @Override
+    public Message errorResponse(RequestContext context, OffsetCommitRequestData request, ApiException failure) {
+        return refused(request, failure.error());
+    }
+
+    /// The same error for everything.
+    static OffsetCommitResponseData refused(OffsetCommitRequestData request, Errors error) {
+        var response = new OffsetCommitResponseData();
+        for (var topic : request.topics()) {
+            response.topics().add(refused(topic, error));
+        }
+        return response;
+    }
+
+    private static OffsetCommitResponseTopic refused(OffsetCommitRequestTopic topic, Errors error) {
+        var response = new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+        for (var partition : topic.partitions()) {
+            response.partitions()
+                    .add(new OffsetCommitResponsePartition()
+                            .setPartitionIndex(partition.partitionIndex())
+                            .setErrorCode(error.code()));
+        }
+        return response;
+    }
+
+    /// Takes out of the request what does not exist or must not be read, and gives that with its errors.
+    static List<OffsetCommitResponseTopic> keepUsable(
+            OffsetCommitRequestData request, TopicsImage topics, Rights rights, boolean byId) {
         var existing = new ArrayList<OffsetCommitRequestTopic>();
         var refused = new ArrayList<OffsetCommitResponseTopic>();
         for (var topic : request.topics()) {
             var known = byId ? topics.topic(topic.topicId()) : topics.topic(topic.name());
+            boolean hasName = !byId || known != null;
+            if (hasName && !rights.allowTopic(AclOperation.READ, known == null ? topic.name() : known.name())) {
+                refused.add(refused(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
+                continue;
+            }
             split(topic, known, byId, existing, refused);
         }
         request.setTopics(existing);

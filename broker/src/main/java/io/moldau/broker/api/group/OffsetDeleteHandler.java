@@ -4,6 +4,7 @@ import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.OffsetDeleteRequestData;
 import io.moldau.wire.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
@@ -26,11 +27,14 @@ final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteRequestDat
 
     @Override
     public void handle(RequestContext context, OffsetDeleteRequestData request) {
+        GroupApis.demand(context, AclOperation.DELETE, request.groupId());
         var topics = image.get().topics();
         var existing = new ArrayList<OffsetDeleteRequestTopic>();
         var refused = new ArrayList<OffsetDeleteResponseTopic>();
         for (var topic : request.topics()) {
-            var known = topics.topic(topic.name());
+            boolean allowed = context.rights().allowTopic(AclOperation.READ, topic.name());
+            var known = allowed ? topics.topic(topic.name()) : null;
+            var error = allowed ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED;
             var good = new ArrayList<OffsetDeleteRequestPartition>();
             var bad = new OffsetDeleteResponseTopic().setName(topic.name());
             for (var partition : topic.partitions()) {
@@ -40,7 +44,7 @@ final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteRequestDat
                     bad.partitions()
                             .add(new OffsetDeleteResponsePartition()
                                     .setPartitionIndex(partition.partitionIndex())
-                                    .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()));
+                                    .setErrorCode(error.code()));
                 }
             }
             if (!good.isEmpty()) {

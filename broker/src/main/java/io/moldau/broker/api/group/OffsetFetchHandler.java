@@ -3,8 +3,11 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.OffsetFetchRequestData;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -19,6 +22,7 @@ import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +50,8 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
         if (version >= OffsetCommitHandler.TOPIC_IDS_VERSION) {
             fetchById(context, request);
         } else if (version >= SEVERAL_GROUPS_VERSION) {
-            coordinator.fetchOffsets(
+            fetch(
+                    context,
                     request.groups(),
                     request.requireStable(),
                     groups -> context.respond(new OffsetFetchResponseData().setGroups(groups)));
@@ -55,11 +60,76 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
             var group = new OffsetFetchRequestGroup()
                     .setGroupId(request.groupId())
                     .setTopics(topics == null ? null : widened(topics));
-            coordinator.fetchOffsets(
+            fetch(
+                    context,
                     List.of(group),
                     request.requireStable(),
                     groups -> context.respond(narrowed(groups.getFirst(), group, version)));
         }
+    }
+
+    /// Asks for what the client may know: of groups and of topics that it may describe.
+    private void fetch(
+            RequestContext context,
+            List<OffsetFetchRequestGroup> groups,
+            boolean requireStable,
+            Consumer<List<OffsetFetchResponseGroup>> reply) {
+        var rights = context.rights();
+        var asked = new ArrayList<OffsetFetchRequestGroup>();
+        // By place in the request: the answer for a group that is not asked for, or null.
+        var refusedGroups = new ArrayList<@Nullable OffsetFetchResponseGroup>();
+        var refusedTopics = new ArrayList<List<OffsetFetchRequestTopics>>();
+        for (var group : groups) {
+            var refused = new ArrayList<OffsetFetchRequestTopics>();
+            refusedTopics.add(refused);
+            if (!rights.allowGroup(AclOperation.DESCRIBE, group.groupId())) {
+                refusedGroups.add(new OffsetFetchResponseGroup()
+                        .setGroupId(group.groupId())
+                        .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+                continue;
+            }
+            refusedGroups.add(null);
+            asked.add(group);
+            var topics = group.topics();
+            if (topics != null) {
+                var allowed = new ArrayList<OffsetFetchRequestTopics>();
+                for (var topic : topics) {
+                    (rights.allowTopic(AclOperation.DESCRIBE, topic.name()) ? allowed : refused).add(topic);
+                }
+                group.setTopics(allowed);
+            }
+        }
+        coordinator.fetchOffsets(asked, requireStable, found -> {
+            var next = found.iterator();
+            var all = new ArrayList<OffsetFetchResponseGroup>();
+            for (int i = 0; i < groups.size(); i++) {
+                var refused = refusedGroups.get(i);
+                all.add(
+                        refused != null
+                                ? refused
+                                : withRefused(next.next(), groups.get(i), refusedTopics.get(i), rights));
+            }
+            reply.accept(all);
+        });
+    }
+
+    private static OffsetFetchResponseGroup withRefused(
+            OffsetFetchResponseGroup answer,
+            OffsetFetchRequestGroup asked,
+            List<OffsetFetchRequestTopics> refused,
+            Rights rights) {
+        if (answer.errorCode() != Errors.NONE.code()) {
+            return answer;
+        }
+        var topics = new ArrayList<OffsetFetchResponseTopics>();
+        for (var topic : answer.topics()) {
+            // Where all are asked for, those the client may not know of are left out.
+            if (asked.topics() != null || rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                topics.add(topic);
+            }
+        }
+        topics.addAll(failed(refused, Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+        return answer.setTopics(topics);
     }
 
     // ---- one group ----
@@ -145,7 +215,7 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
             }
             unknown.add(missing);
         }
-        coordinator.fetchOffsets(request.groups(), request.requireStable(), groups -> {
+        fetch(context, request.groups(), request.requireStable(), groups -> {
             for (int i = 0; i < groups.size(); i++) {
                 addIds(groups.get(i), unknown.get(i), request.groups().get(i).topics());
             }
@@ -167,7 +237,10 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
                                 OffsetFetchRequestTopics::name, OffsetFetchRequestTopics::topicId, (a, b) -> a));
         var answered = new ArrayList<OffsetFetchResponseTopics>();
         for (var topic : group.topics()) {
-            var id = asked == null ? currentId(topic.name()) : idByName.get(topic.name());
+            // Those that the client may not know of have theirs already.
+            var id = !topic.topicId().equals(Uuid.ZERO)
+                    ? topic.topicId()
+                    : asked == null ? currentId(topic.name()) : idByName.get(topic.name());
             // Offsets of a topic that is gone cannot be named in this version.
             if (id != null) {
                 answered.add(topic.setTopicId(id));

@@ -5,6 +5,7 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.SyncGroupRequestData;
 
 /// SyncGroup, versions 0 to 5: 3 knows static members, 5 names the protocol so that a mix-up is seen (KIP-559).
@@ -25,6 +26,7 @@ final class SyncGroupHandler implements RequestHandler<SyncGroupRequestData> {
         if (context.apiVersion() >= PROTOCOL_VERSION && !named) {
             throw new ApiException(Errors.INCONSISTENT_GROUP_PROTOCOL);
         }
+        GroupApis.demand(context, AclOperation.READ, request.groupId());
         coordinator.sync(request, context::respond);
     }
 }

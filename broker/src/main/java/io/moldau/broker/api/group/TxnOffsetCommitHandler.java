@@ -3,7 +3,10 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -13,6 +16,7 @@ import io.moldau.wire.message.TxnOffsetCommitRequestData;
 import io.moldau.wire.message.TxnOffsetCommitResponseData;
 import io.moldau.wire.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import io.moldau.wire.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import io.moldau.wire.protocol.Message;
 import java.util.function.Supplier;
 
 /// TxnOffsetCommit, versions 0 to 6: OffsetCommit inside a transaction (KIP-98). Version 2 adds the leader epoch, 3 the
@@ -32,9 +36,13 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
 
     @Override
     public void handle(RequestContext context, TxnOffsetCommitRequestData request) {
+        if (!context.rights().allow(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
+            throw new ApiException(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        }
+        GroupApis.demand(context, AclOperation.READ, request.groupId());
         var commit = commit(request);
-        var refused = OffsetCommitHandler.keepExisting(
-                commit, image.get().topics(), context.apiVersion() >= TOPIC_IDS_VERSION);
+        var refused = OffsetCommitHandler.keepUsable(
+                commit, image.get().topics(), context.rights(), context.apiVersion() >= TOPIC_IDS_VERSION);
         if (commit.topics().isEmpty()) {
             context.respond(response(new OffsetCommitResponseData().setTopics(refused), context.apiVersion()));
             return;
@@ -49,6 +57,11 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
                     OffsetCommitHandler.merge(response, refused);
                     context.respond(response(response, context.apiVersion()));
                 });
+    }
+
+    @Override
+    public Message errorResponse(RequestContext context, TxnOffsetCommitRequestData request, ApiException failure) {
+        return response(OffsetCommitHandler.refused(commit(request), failure.error()), context.apiVersion());
     }
 
     private static OffsetCommitRequestData commit(TxnOffsetCommitRequestData request) {

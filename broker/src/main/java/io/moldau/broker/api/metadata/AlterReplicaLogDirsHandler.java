@@ -7,6 +7,7 @@ import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,10 +43,19 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler<AlterRep
 
     @Override
     public void handle(RequestContext context, AlterReplicaLogDirsRequestData request) {
-        background.execute(() -> LateAnswer.give(context, () -> context.respond(answer(request))));
+        if (context.rights().allowCluster(AclOperation.ALTER)) {
+            background.execute(() -> LateAnswer.give(context, () -> {
+                AlterReplicaLogDirsResponseData answer = answer(request, this::move);
+                begun.run();
+                context.respond(answer);
+            }));
+        } else {
+            context.respond(answer(request, (partition, directory) -> Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
     }
 
-    private AlterReplicaLogDirsResponseData answer(AlterReplicaLogDirsRequestData request) {
+    private static AlterReplicaLogDirsResponseData answer(
+            AlterReplicaLogDirsRequestData request, BiFunction<TopicPartition, String, Errors> outcome) {
         // As in Kafka the last directory named for a partition counts, and each partition is
         // answered once.
         Map<TopicPartition, String> wanted = new LinkedHashMap<>();
@@ -58,8 +69,7 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler<AlterRep
         wanted.forEach((partition, directory) -> byTopic.computeIfAbsent(partition.topic(), name -> new ArrayList<>())
                 .add(new AlterReplicaLogDirPartitionResult()
                         .setPartitionIndex(partition.partition())
-                        .setErrorCode(move(partition, directory).code())));
-        begun.run();
+                        .setErrorCode(outcome.apply(partition, directory).code())));
         List<AlterReplicaLogDirTopicResult> results = new ArrayList<>();
         byTopic.forEach((name, partitions) -> results.add(
                 new AlterReplicaLogDirTopicResult().setTopicName(name).setPartitions(partitions)));

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.metadata;
 
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.Errors;
@@ -48,7 +49,11 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
 
     @Override
     public void handle(RequestContext context, ApiVersionsRequestData request) {
-        context.respond(answer(context.apiVersion(), request));
+        ApiVersionsResponseData answer = answer(context.apiVersion(), request);
+        if (context.apiVersion() >= 3 && answer.errorCode() == Errors.NONE.code()) {
+            context.introduce(new ClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion()));
+        }
+        context.respond(answer);
     }
 
     private ApiVersionsResponseData answer(short version, ApiVersionsRequestData request) {

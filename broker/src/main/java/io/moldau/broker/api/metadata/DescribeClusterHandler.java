@@ -6,6 +6,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.DescribeClusterRequestData;
 import io.moldau.wire.message.DescribeClusterResponseData;
 import io.moldau.wire.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -57,6 +58,9 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
 
     @Override
     public void handle(RequestContext context, DescribeClusterRequestData request) {
+        if (onController) {
+            context.rights().demandCluster(AclOperation.ALTER);
+        }
         byte wanted = onController ? CONTROLLERS : BROKERS;
         byte asked = context.apiVersion() >= 1 ? request.endpointType() : BROKERS;
         if (asked != wanted) {
@@ -83,7 +87,7 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
                                 : described(view.nodes(context.apiVersion() >= 2 && request.includeFencedBrokers())))
                 .setClusterAuthorizedOperations(
                         request.includeClusterAuthorizedOperations()
-                                ? AuthorizedOperations.CLUSTER
+                                ? AuthorizedOperations.ofCluster(context.rights())
                                 : AuthorizedOperations.NOT_ASKED));
     }
 

@@ -8,8 +8,10 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.DescribeConfigsRequestData;
@@ -44,18 +46,20 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         MetadataImage image = cache.image();
         List<DescribeConfigsResult> results = new ArrayList<>();
         for (DescribeConfigsResource resource : request.resources()) {
-            results.add(result(resource, request, image));
+            results.add(result(context.rights(), resource, request, image));
         }
         context.respond(new DescribeConfigsResponseData().setResults(results));
     }
 
     private DescribeConfigsResult result(
-            DescribeConfigsResource resource, DescribeConfigsRequestData request, MetadataImage image) {
+            Rights rights, DescribeConfigsResource resource, DescribeConfigsRequestData request, MetadataImage image) {
         DescribeConfigsResult result = new DescribeConfigsResult()
                 .setResourceType(resource.resourceType())
                 .setResourceName(resource.resourceName());
         List<DescribeConfigsResourceResult> configs = new ArrayList<>();
         try {
+            ConfigRights.demand(
+                    rights, AclOperation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName());
             List<String> keys = resource.configurationKeys();
             if (resource.resourceType() == ConfigResource.Type.BROKER_LOGGER.code()) {
                 return result.setErrorMessage(null).setConfigs(loggers(resource.resourceName(), keys));

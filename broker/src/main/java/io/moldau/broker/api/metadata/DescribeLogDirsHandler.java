@@ -5,6 +5,7 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
@@ -47,6 +48,10 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
 
     @Override
     public void handle(RequestContext context, DescribeLogDirsRequestData request) {
+        if (!context.rights().allowCluster(AclOperation.DESCRIBE)) {
+            context.respond(new DescribeLogDirsResponseData().setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
+            return;
+        }
         background.execute(() -> LateAnswer.give(context, () -> context.respond(answer(request))));
     }
 

@@ -7,8 +7,11 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.DescribeTopicPartitionsRequestData;
@@ -39,7 +42,8 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
 
     @Override
     public void handle(RequestContext context, DescribeTopicPartitionsRequestData request) {
-        context.respond(answer(new ClusterView(cache.image(), context.listenerName(), hungUp), request));
+        context.respond(
+                answer(context.rights(), new ClusterView(cache.image(), context.listenerName(), hungUp), request));
     }
 
     @Override
@@ -54,11 +58,16 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
         return new DescribeTopicPartitionsResponseData().setTopics(topics);
     }
 
-    private DescribeTopicPartitionsResponseData answer(ClusterView view, DescribeTopicPartitionsRequestData request) {
+    private DescribeTopicPartitionsResponseData answer(
+            Rights rights, ClusterView view, DescribeTopicPartitionsRequestData request) {
         SortedSet<String> names = new TreeSet<>();
         boolean all = request.topics().isEmpty();
         if (all) {
-            view.image().topics().topics().forEach(topic -> names.add(topic.name()));
+            for (TopicImage topic : view.image().topics().topics()) {
+                if (rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                    names.add(topic.name());
+                }
+            }
         } else {
             request.topics().forEach(topic -> names.add(topic.name()));
         }
@@ -78,6 +87,10 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
         List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData().setTopics(topics);
         for (String name : names.tailSet(firstTopic)) {
+            if (!all && !rights.allowTopic(AclOperation.DESCRIBE, name)) {
+                topics.add(refused(name, Errors.TOPIC_AUTHORIZATION_FAILED));
+                continue;
+            }
             int from = name.equals(firstTopic) ? firstPartition : 0;
             TopicImage topic = view.image().topics().topic(name);
             if (topic == null) {
@@ -88,7 +101,7 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
                 return response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(from));
             }
             List<DescribeTopicPartitionsResponsePartition> partitions = new ArrayList<>();
-            topics.add(described(topic, partitions));
+            topics.add(described(rights, topic, partitions));
             for (int id = from; id < topic.partitions().size(); id++) {
                 if (left == 0) {
                     return response.setNextCursor(
@@ -105,22 +118,26 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
     }
 
     private static DescribeTopicPartitionsResponseTopic unknown(String name) {
+        return refused(
+                        name,
+                        TopicNames.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION)
+                .setIsInternal(TopicNames.isInternal(name));
+    }
+
+    private static DescribeTopicPartitionsResponseTopic refused(String name, Errors error) {
         return new DescribeTopicPartitionsResponseTopic()
                 .setName(name)
-                .setIsInternal(TopicNames.isInternal(name))
                 .setTopicAuthorizedOperations(AuthorizedOperations.NOT_ASKED)
-                .setErrorCode(
-                        (TopicNames.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION)
-                                .code());
+                .setErrorCode(error.code());
     }
 
     private static DescribeTopicPartitionsResponseTopic described(
-            TopicImage topic, List<DescribeTopicPartitionsResponsePartition> partitions) {
+            Rights rights, TopicImage topic, List<DescribeTopicPartitionsResponsePartition> partitions) {
         return new DescribeTopicPartitionsResponseTopic()
                 .setName(topic.name())
                 .setTopicId(topic.id())
                 .setIsInternal(TopicNames.isInternal(topic.name()))
-                .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC)
+                .setTopicAuthorizedOperations(AuthorizedOperations.ofTopic(rights, topic.name()))
                 .setPartitions(partitions);
     }
 

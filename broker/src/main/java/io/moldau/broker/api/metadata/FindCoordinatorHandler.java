@@ -1,5 +1,6 @@
 package io.moldau.broker.api.metadata;
 
+import io.moldau.broker.coordinator.share.SharePartitionKey;
 import io.moldau.broker.metadata.ClusterView;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
@@ -10,6 +11,8 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -22,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// FindCoordinator, versions 0 to 6: which broker looks after a group, or a transactional id.
+/// FindCoordinator, versions 0 to 6: which broker looks after a group, a transactional id, or what a share group
+/// remembers of a partition.
 ///
 /// v1 added transactions (KIP-98), v4 several keys at a time (KIP-699), v6 share groups (KIP-932). The topic they
 /// are kept in is created by the first question about one.
@@ -56,14 +60,32 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
         short version = context.apiVersion();
         byte keyType = version >= 1 ? request.keyType() : GROUP;
         List<String> keys = version >= 4 ? request.coordinatorKeys() : List.of(request.key());
-        ApiError refusal = refusal(version, keyType);
+        ApiError refusal = refusal(context, keyType);
         if (refusal.isFailure()) {
             respond(context, keys.stream().map(key -> failed(key, refusal)).toList());
             return;
         }
-        String topic = keyType == TRANSACTION ? TopicNames.TRANSACTION_STATE : TopicNames.CONSUMER_OFFSETS;
+        List<String> asked = new ArrayList<>();
+        List<Coordinator> refused = new ArrayList<>();
+        for (String key : keys) {
+            ApiError reason = refusal(context, keyType, key);
+            if (reason.isFailure()) {
+                refused.add(failed(key, reason));
+            } else {
+                asked.add(key);
+            }
+        }
+        if (asked.isEmpty()) {
+            respond(context, refused);
+            return;
+        }
+        String topic = switch (keyType) {
+            case TRANSACTION -> TopicNames.TRANSACTION_STATE;
+            case SHARE -> TopicNames.SHARE_GROUP_STATE;
+            default -> TopicNames.CONSUMER_OFFSETS;
+        };
         if (cache.image().topics().topic(topic) != null) {
-            respond(context, coordinators(context, topic, keys, null));
+            respond(context, refused, coordinators(context, topic, asked, null));
             return;
         }
         creator.create(
@@ -72,18 +94,41 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
                         context.clientAddress(),
                         context.receivedNanos() + CREATION_WAIT_NANOS)
                 .thenAccept(results -> LateAnswer.give(
-                        context, () -> respond(context, coordinators(context, topic, keys, results.get(topic)))));
+                        context,
+                        () -> respond(context, refused, coordinators(context, topic, asked, results.get(topic)))));
     }
 
-    private static ApiError refusal(short version, byte keyType) {
+    private static ApiError refusal(RequestContext context, byte keyType, String key) {
+        return switch (keyType) {
+            case SHARE ->
+                SharePartitionKey.isValid(key)
+                        ? ApiError.NONE
+                        : new ApiError(
+                                Errors.INVALID_REQUEST,
+                                "'" + key + "' is no key of a share coordinator: group:topicId:partition.");
+            case TRANSACTION ->
+                context.rights().allow(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
+                        ? ApiError.NONE
+                        : ApiError.of(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+            default ->
+                context.rights().allowGroup(AclOperation.DESCRIBE, key)
+                        ? ApiError.NONE
+                        : ApiError.of(Errors.GROUP_AUTHORIZATION_FAILED);
+        };
+    }
+
+    private static ApiError refusal(RequestContext context, byte keyType) {
         return switch (keyType) {
             case GROUP, TRANSACTION -> ApiError.NONE;
             case SHARE ->
-                new ApiError(
-                        Errors.INVALID_REQUEST,
-                        version < 6
-                                ? "Share coordinators can be looked for from version 6 on, this is " + version + "."
-                                : "This broker has no share coordinator yet.");
+                context.apiVersion() < 6
+                        ? new ApiError(
+                                Errors.INVALID_REQUEST,
+                                "Share coordinators can be looked for from version 6 on, this is "
+                                        + context.apiVersion() + ".")
+                        : context.rights().allowCluster(AclOperation.CLUSTER_ACTION)
+                                ? ApiError.NONE
+                                : ApiError.of(Errors.CLUSTER_AUTHORIZATION_FAILED);
             default ->
                 new ApiError(
                         Errors.INVALID_REQUEST,
@@ -142,6 +187,11 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
                 .setPort(-1)
                 .setErrorCode(error.code())
                 .setErrorMessage(error.messageOrDefault());
+    }
+
+    private static void respond(RequestContext context, List<Coordinator> refused, List<Coordinator> found) {
+        found.addAll(refused);
+        respond(context, found);
     }
 
     private static void respond(RequestContext context, List<Coordinator> coordinators) {

@@ -5,6 +5,7 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
@@ -28,6 +29,7 @@ public final class ListConfigResourcesHandler implements RequestHandler<ListConf
 
     @Override
     public void handle(RequestContext context, ListConfigResourcesRequestData request) {
+        context.rights().demandCluster(AclOperation.DESCRIBE_CONFIGS);
         MetadataImage image = cache.image();
         List<ListConfigResourcesResponseData.ConfigResource> resources = new ArrayList<>();
         for (ConfigResource.Type type : types(context.apiVersion(), request)) {

@@ -9,10 +9,13 @@ import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -24,6 +27,7 @@ import io.moldau.wire.message.MetadataResponseData.MetadataResponsePartition;
 import io.moldau.wire.message.MetadataResponseData.MetadataResponseTopic;
 import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +48,9 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private static final int MAX_NAMES_STORED = 16;
 
     private static final Object ALL_TOPICS = "all topics";
+
+    /// The client may not describe the topic, or not create it.
+    private static final ApiError REFUSED = ApiError.of(Errors.TOPIC_AUTHORIZATION_FAILED);
 
     private final int localId;
     private final MetadataCache cache;
@@ -69,31 +76,46 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         ClusterView view = new ClusterView(image, context.listenerName(), hungUp);
         List<MetadataRequestTopic> topics = request.topics();
         if (topics == null || (version == 0 && topics.isEmpty())) {
-            context.respond(allTopics(view, request, version));
+            context.respond(allTopics(context.rights(), view, request, version));
             return;
         }
         if (topics.stream().anyMatch(topic -> isById(topic))) {
-            context.respond(byId(view, request, version, topics));
+            context.respond(byId(context.rights(), view, request, version, topics));
             return;
         }
+        Rights rights = context.rights();
+        boolean creates = autoCreate && request.allowAutoTopicCreation();
         Set<String> names = new LinkedHashSet<>();
         List<String> missing = new ArrayList<>();
+        Map<String, ApiError> decided = new HashMap<>();
         for (MetadataRequestTopic topic : topics) {
             String name = topic.name();
             if (name == null) {
                 throw new ApiException(
                         Errors.INVALID_REQUEST, "A topic has neither a name nor an id. Give one of them.");
             }
-            if (names.add(name) && image.topics().topic(name) == null && TopicNames.isValid(name)) {
-                missing.add(name);
+            if (!names.add(name)) {
+                continue;
+            }
+            // Whether a topic exists that the client may not describe is not even looked at.
+            if (!rights.allowTopic(AclOperation.DESCRIBE, name)) {
+                decided.put(name, REFUSED);
+            } else if (image.topics().topic(name) == null && TopicNames.isValid(name)) {
+                if (creates
+                        && !rights.mayCluster(AclOperation.CREATE)
+                        && !rights.allowTopic(AclOperation.CREATE, name)) {
+                    decided.put(name, REFUSED);
+                } else {
+                    missing.add(name);
+                }
             }
         }
-        if (missing.isEmpty()) {
-            context.respond(knownTopics(view, request, version, names));
+        if (missing.isEmpty() && decided.isEmpty()) {
+            context.respond(knownTopics(rights, view, request, version, names));
             return;
         }
-        if (!autoCreate || !request.allowAutoTopicCreation()) {
-            context.respond(byName(view, request, version, names, Map.of()));
+        if (missing.isEmpty() || !creates) {
+            context.respond(byName(rights, view, request, version, names, decided));
             return;
         }
         creator.create(
@@ -101,14 +123,16 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                         context.principal(),
                         context.clientAddress(),
                         context.receivedNanos() + CREATION_WAIT_NANOS)
-                .thenAccept(results -> LateAnswer.give(
-                        context,
-                        () -> context.respond(byName(
-                                new ClusterView(cache.image(), context.listenerName(), hungUp),
-                                request,
-                                version,
-                                names,
-                                results))));
+                .thenAccept(results -> LateAnswer.give(context, () -> {
+                    decided.putAll(results);
+                    context.respond(byName(
+                            rights,
+                            new ClusterView(cache.image(), context.listenerName(), hungUp),
+                            request,
+                            version,
+                            names,
+                            decided));
+                }));
     }
 
     @Override
@@ -129,68 +153,85 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return !topic.topicId().equals(Uuid.ZERO);
     }
 
-    private Message allTopics(ClusterView view, MetadataRequestData request, short version) {
-        boolean plain = !request.includeTopicAuthorizedOperations() && !request.includeClusterAuthorizedOperations();
+    private Message allTopics(Rights rights, ClusterView view, MetadataRequestData request, short version) {
+        boolean plain = !request.includeTopicAuthorizedOperations()
+                && !request.includeClusterAuthorizedOperations()
+                && view.image().topics().topics().stream().allMatch(topic -> isVisible(rights, topic));
         if (!plain) {
-            return listAll(view, request, version);
+            return listAll(rights, view, request, version);
         }
-        return encoded.get(view, version, ALL_TOPICS, () -> listAll(view, request, version));
+        return encoded.get(view, version, ALL_TOPICS, () -> listAll(Rights.ALL, view, request, version));
+    }
+
+    private static boolean isVisible(Rights rights, TopicImage topic) {
+        return rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name());
     }
 
     /// What a producer or consumer asks again and again. Only topics that exist, so that strangers cannot fill the
     /// store with names.
-    private Message knownTopics(ClusterView view, MetadataRequestData request, short version, Set<String> names) {
+    private Message knownTopics(
+            Rights rights, ClusterView view, MetadataRequestData request, short version, Set<String> names) {
         boolean plain = !request.includeTopicAuthorizedOperations() && !request.includeClusterAuthorizedOperations();
         boolean small = names.size() <= MAX_NAMES_STORED && names.stream().allMatch(TopicNames::isValid);
         return plain && small
-                ? encoded.get(view, version, names, () -> byName(view, request, version, names, Map.of()))
-                : byName(view, request, version, names, Map.of());
+                ? encoded.get(view, version, names, () -> byName(rights, view, request, version, names, Map.of()))
+                : byName(rights, view, request, version, names, Map.of());
     }
 
-    private MetadataResponseData listAll(ClusterView view, MetadataRequestData request, short version) {
-        MetadataResponseData response = header(view, request, version);
+    private MetadataResponseData listAll(Rights rights, ClusterView view, MetadataRequestData request, short version) {
+        MetadataResponseData response = header(rights, view, request, version);
         for (TopicImage topic : view.image().topics().topics()) {
-            response.topics().add(topic(view, topic, version, request.includeTopicAuthorizedOperations()));
+            if (isVisible(rights, topic)) {
+                response.topics().add(topic(view, topic, version, operationsOf(rights, request)));
+            }
         }
         return response;
     }
 
     private MetadataResponseData byId(
-            ClusterView view, MetadataRequestData request, short version, List<MetadataRequestTopic> topics) {
+            Rights rights,
+            ClusterView view,
+            MetadataRequestData request,
+            short version,
+            List<MetadataRequestTopic> topics) {
         if (version < 12) {
             throw new ApiException(
                     Errors.INVALID_REQUEST, "Topic ids in Metadata requests need version 12, this is " + version + ".");
         }
-        MetadataResponseData response = header(view, request, version);
+        MetadataResponseData response = header(rights, view, request, version);
         Set<Uuid> ids = new LinkedHashSet<>();
         topics.forEach(topic -> ids.add(topic.topicId()));
         for (Uuid id : ids) {
             TopicImage topic = view.image().topics().topic(id);
-            response.topics()
-                    .add(
-                            topic == null
-                                    ? failed(null, id, Errors.UNKNOWN_TOPIC_ID)
-                                    : topic(view, topic, version, request.includeTopicAuthorizedOperations()));
+            if (topic == null) {
+                response.topics().add(failed(null, id, Errors.UNKNOWN_TOPIC_ID));
+            } else if (!rights.allowTopic(AclOperation.DESCRIBE, topic.name())) {
+                response.topics().add(failed(null, id, Errors.TOPIC_AUTHORIZATION_FAILED));
+            } else {
+                response.topics().add(topic(view, topic, version, operationsOf(rights, request)));
+            }
         }
         return response;
     }
 
+    /// @param decided what became of names: refused, created, or why not
     private MetadataResponseData byName(
+            Rights rights,
             ClusterView view,
             MetadataRequestData request,
             short version,
             Set<String> names,
-            Map<String, ApiError> creations) {
-        MetadataResponseData response = header(view, request, version);
+            Map<String, ApiError> decided) {
+        MetadataResponseData response = header(rights, view, request, version);
         for (String name : names) {
             TopicImage topic = view.image().topics().topic(name);
-            if (topic != null) {
-                response.topics().add(topic(view, topic, version, request.includeTopicAuthorizedOperations()));
+            ApiError creation = decided.get(name);
+            if (topic != null && creation != REFUSED) {
+                response.topics().add(topic(view, topic, version, operationsOf(rights, request)));
                 continue;
             }
-            ApiError creation = creations.get(name);
             Errors error;
-            if (!TopicNames.isValid(name)) {
+            if (creation != REFUSED && !TopicNames.isValid(name)) {
                 error = Errors.INVALID_TOPIC_EXCEPTION;
             } else if (creation == null) {
                 error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
@@ -203,7 +244,12 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return response;
     }
 
-    private MetadataResponseData header(ClusterView view, MetadataRequestData request, short version) {
+    /// Null if nobody asked what the client may do.
+    private static @Nullable Rights operationsOf(Rights rights, MetadataRequestData request) {
+        return request.includeTopicAuthorizedOperations() ? rights : null;
+    }
+
+    private MetadataResponseData header(Rights rights, ClusterView view, MetadataRequestData request, short version) {
         List<MetadataResponseBroker> brokers = new ArrayList<>();
         for (ClusterView.Node node : view.nodes()) {
             brokers.add(new MetadataResponseBroker()
@@ -218,7 +264,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 .setControllerId(view.controllerFor(localId))
                 .setClusterAuthorizedOperations(
                         version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations()
-                                ? AuthorizedOperations.CLUSTER
+                                ? AuthorizedOperations.ofCluster(rights)
                                 : AuthorizedOperations.NOT_ASKED)
                 .setTopics(new ArrayList<>());
     }
@@ -232,7 +278,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     }
 
     private static MetadataResponseTopic topic(
-            ClusterView view, TopicImage topic, short version, boolean includeOperations) {
+            ClusterView view, TopicImage topic, short version, @Nullable Rights operationsOf) {
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());
         topic.partitions().forEach((id, registration) -> partitions.add(partition(view, id, registration, version)));
@@ -241,7 +287,9 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 .setTopicId(topic.id())
                 .setIsInternal(TopicNames.isInternal(topic.name()))
                 .setTopicAuthorizedOperations(
-                        includeOperations ? AuthorizedOperations.TOPIC : AuthorizedOperations.NOT_ASKED)
+                        operationsOf == null
+                                ? AuthorizedOperations.NOT_ASKED
+                                : AuthorizedOperations.ofTopic(operationsOf, topic.name()))
                 .setPartitions(partitions);
     }
 

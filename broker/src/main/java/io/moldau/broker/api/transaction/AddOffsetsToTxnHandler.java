@@ -3,7 +3,10 @@ package io.moldau.broker.api.transaction;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.message.AddOffsetsToTxnRequestData;
 import io.moldau.wire.message.AddOffsetsToTxnResponseData;
 import java.util.function.Function;
@@ -22,6 +25,12 @@ final class AddOffsetsToTxnHandler implements RequestHandler<AddOffsetsToTxnRequ
 
     @Override
     public void handle(RequestContext context, AddOffsetsToTxnRequestData request) {
+        if (!TransactionApis.mayWrite(context, request.transactionalId())) {
+            throw new ApiException(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        }
+        if (!context.rights().allowGroup(AclOperation.READ, request.groupId())) {
+            throw new ApiException(Errors.GROUP_AUTHORIZATION_FAILED);
+        }
         coordinator.addOffsets(
                 request,
                 offsetsOf.apply(request.groupId()),

@@ -4,9 +4,11 @@ import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.request.RequestTasks;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.wire.message.DescribeProducersRequestData;
 import io.moldau.wire.message.DescribeProducersResponseData;
@@ -32,16 +34,23 @@ public final class DescribeProducersHandler implements RequestHandler<DescribePr
 
     @Override
     public void handle(RequestContext context, DescribeProducersRequestData request) {
-        RequestTasks.answer(background, context, () -> describe(request));
+        RequestTasks.answer(background, context, () -> describe(request, context.rights()));
     }
 
-    private DescribeProducersResponseData describe(DescribeProducersRequestData request) {
+    private DescribeProducersResponseData describe(DescribeProducersRequestData request, Rights rights) {
         var response = new DescribeProducersResponseData();
         for (var topic : request.topics()) {
             var ofTopic = new TopicResponse().setName(topic.name());
             response.topics().add(ofTopic);
+            boolean allowed = rights.allowTopic(AclOperation.READ, topic.name());
             for (int index : topic.partitionIndexes()) {
-                ofTopic.partitions().add(describe(new TopicPartition(topic.name(), index)));
+                ofTopic.partitions()
+                        .add(
+                                allowed
+                                        ? describe(new TopicPartition(topic.name(), index))
+                                        : new PartitionResponse()
+                                                .setPartitionIndex(index)
+                                                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
             }
         }
         return response;

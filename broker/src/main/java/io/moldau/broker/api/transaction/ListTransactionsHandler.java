@@ -7,6 +7,8 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.message.ListTransactionsRequestData;
 import io.moldau.wire.message.ListTransactionsResponseData;
 import io.moldau.wire.protocol.Message;
@@ -25,7 +27,12 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
 
     @Override
     public void handle(RequestContext context, ListTransactionsRequestData request) {
-        coordinator.list(request, idFilter(request.transactionalIdPattern()), context::respond);
+        var rights = context.rights();
+        coordinator.list(
+                request,
+                idFilter(request.transactionalIdPattern())
+                        .and(id -> rights.may(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)),
+                context::respond);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.moldau.wire.message.JoinGroupResponseData.JoinGroupResponseMember;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -549,9 +550,13 @@ public final class ClassicGroup implements Group {
     }
 
     private void countProtocols(ClassicGroupMember member, int change) {
+        // Each member counts once, however often it names a protocol.
+        var names = new HashSet<String>();
         for (var protocol : member.protocols()) {
-            supportedProtocols.merge(protocol.name(), change, Integer::sum);
-            supportedProtocols.remove(protocol.name(), 0);
+            if (names.add(protocol.name())) {
+                supportedProtocols.merge(protocol.name(), change, Integer::sum);
+                supportedProtocols.remove(protocol.name(), 0);
+            }
         }
     }
 }

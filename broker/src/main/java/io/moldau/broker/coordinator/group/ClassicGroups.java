@@ -11,6 +11,7 @@ import static io.moldau.broker.coordinator.group.ClassicGroupState.STABLE;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -37,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Two barriers shape it. Joins wait until every known member has joined (or its time is up); then the generation
 /// starts and the leader is told everybody's metadata. Syncs wait until the leader's assignment is committed to the
-/// log.
-/// A group's members are soft state between those points: only a generation with its assignment is written.
+/// log. A group's members are soft state between those points: only a generation with its assignment is written.
 final class ClassicGroups {
 
     private static final String UNKNOWN_MEMBER = "";
@@ -806,12 +806,6 @@ final class ClassicGroups {
 
     /// What a member is told when its group's record could not be stored.
     static Errors storeError(Errors error) {
-        return switch (error) {
-            case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT ->
-                Errors.COORDINATOR_NOT_AVAILABLE;
-            case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
-            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.UNKNOWN_SERVER_ERROR;
-            default -> error;
-        };
+        return StoreErrors.told(error);
     }
 }

@@ -87,7 +87,7 @@ final class ClassicMembers {
             return;
         }
         var subscription = subscription(request);
-        var draft = new GroupDraft(group, out);
+        var draft = new GroupDraft<>(group, out);
         // Who has been sent away with an id comes back with it; static members get theirs at once.
         boolean joins = isUnknown || instanceId == null;
         var before = planner.admit(draft, memberId, -1, instanceId, null, joins, true);

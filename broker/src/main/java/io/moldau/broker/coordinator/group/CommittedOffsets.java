@@ -105,7 +105,7 @@ final class CommittedOffsets {
                 var error = metadata.length() > config.offsetMetadataMaxBytes()
                         ? Errors.OFFSET_METADATA_TOO_LARGE
                         : inVersion(
-                                check.refusal(topic.topicId(), partition.partitionIndex()),
+                                check.refusal(topic.name(), topic.topicId(), partition.partitionIndex()),
                                 transactional,
                                 context.apiVersion());
                 if (error == Errors.NONE) {
@@ -266,7 +266,7 @@ final class CommittedOffsets {
 
     void delete(OffsetDeleteRequestData request, Reply<OffsetDeleteResponseData> reply, CoordinatorResult.Builder out) {
         var group = groups.find(request.groupId());
-        if (group == null || group.isDead()) {
+        if (group == null || group.isDead() || !group.commitsOffsets()) {
             out.answer(reply, new OffsetDeleteResponseData().setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
             return;
         }
@@ -339,7 +339,7 @@ final class CommittedOffsets {
     private boolean isExpired(Group group, TopicPartition partition, CommittedOffset offset, long nowMs) {
         return switch (group) {
             case ClassicGroup it -> isExpired(it, partition, offset, nowMs);
-            case ConsumerGroup it ->
+            case RecordedGroup<?> it ->
                 !it.isSubscribedTo(partition.topic())
                         && offset.isExpired(offset.commitTimestampMs(), config.offsetsRetentionMs(), nowMs);
         };

@@ -50,20 +50,31 @@ public record ConsumerGroup(
         Members members,
         PSortedMap<String, Map<Uuid, Set<Integer>>> targets,
         PSortedMap<String, ResolvedRegex> regexes)
-        implements Group {
+        implements RecordedGroup<ConsumerGroup> {
 
     /// @param metadataHash of the topics subscribed to, as they were in this epoch
     /// @param assignment the epoch that the targets were made for
     /// @param assignedAtMs when they were, or 0
-    public record Epochs(int group, long metadataHash, int assignment, long assignedAtMs) {}
+    public record Epochs(int group, long metadataHash, int assignment, long assignedAtMs) {
+
+        /// Of a group without anything. It is in epoch 1, and assigned: its first subscription brings epoch 2.
+        static final Epochs FIRST = new Epochs(1, 0, 1, 0);
+
+        /// Whether there is to be a target for the group's epoch, unless the last one was made only just now: those
+        /// who come together are assigned together (KIP-1263).
+        ///
+        /// @param intervalMs the shortest time between two assignments; 0 for none
+        boolean isAssignmentDue(int intervalMs, long nowMs) {
+            return group > assignment && (intervalMs == 0 || assignedAtMs == 0 || assignedAtMs + intervalMs <= nowMs);
+        }
+    }
 
     /// The first version of OffsetCommit that knows members' epochs.
     private static final short MEMBER_EPOCH_VERSION = 9;
 
-    /// A group without anything. It is in epoch 1, and assigned: its first subscription brings epoch 2.
+    /// A group without anything.
     static ConsumerGroup empty(String groupId) {
-        return new ConsumerGroup(
-                groupId, new Epochs(1, 0, 1, 0), false, Members.NONE, TreePMap.empty(), TreePMap.empty());
+        return new ConsumerGroup(groupId, Epochs.FIRST, false, Members.NONE, TreePMap.empty(), TreePMap.empty());
     }
 
     // ---- questions ----
@@ -112,13 +123,8 @@ public record ConsumerGroup(
     }
 
     @Override
-    public boolean isDead() {
-        return false;
-    }
-
-    @Override
-    public boolean isUnused() {
-        return members.isEmpty();
+    public boolean hasMember(String memberId) {
+        return members.get(memberId) != null;
     }
 
     public Map<Uuid, Set<Integer>> target(String memberId) {
@@ -227,7 +233,7 @@ public record ConsumerGroup(
             throw staleEpoch(member, memberEpoch);
         }
         var current = member.current();
-        return (topic, partition) -> {
+        return (name, topic, partition) -> {
             var since = current.assigned().epoch(topic, partition);
             if (since == null) {
                 since = current.pendingRevocation().epoch(topic, partition);
@@ -260,9 +266,8 @@ public record ConsumerGroup(
 
     // ---- records ----
 
-    /// The group after the record; null if that removes it.
-    @Nullable
-    ConsumerGroup after(CoordinatorRecord record) {
+    @Override
+    public @Nullable ConsumerGroup after(CoordinatorRecord record) {
         var value = record.value();
         return switch (record.key()) {
             case ConsumerGroupMetadataKey _ -> value == null ? null : with((ConsumerGroupMetadataValue) value);
@@ -352,8 +357,8 @@ public record ConsumerGroup(
                 ConsumerGroupRecords.memberTombstone(groupId, memberId));
     }
 
-    /// What removes the group.
-    List<CoordinatorRecord> tombstones() {
+    @Override
+    public List<CoordinatorRecord> tombstones() {
         var records = new ArrayList<CoordinatorRecord>();
         for (var member : members.all()) {
             records.add(ConsumerGroupRecords.currentTombstone(groupId, member.id()));

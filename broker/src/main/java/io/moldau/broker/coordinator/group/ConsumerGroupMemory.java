@@ -7,14 +7,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// What is remembered of consumer groups besides their records, and lost with the shard: nothing in it matters for
+/// What is remembered of consumer and share groups besides their records, and lost with the shard: nothing in it
+/// matters for
 /// longer than until the members' next heartbeats.
 final class ConsumerGroupMemory {
+
+    private static final long NEVER = -1L;
 
     private static final class OfGroup {
         private int checkedInEpoch = Integer.MAX_VALUE;
         private boolean resolving;
         private final Set<String> rejoining = new HashSet<>(0);
+        private long foundingSinceMs = NEVER;
     }
 
     private final Map<String, OfGroup> groups = new HashMap<>();
@@ -39,9 +43,11 @@ final class ConsumerGroupMemory {
 
     /// Whether the group's hash may be another than that of its topics now. An epoch that was taken back counts as
     /// never reached.
-    boolean mayBeStale(ConsumerGroup group) {
-        var it = groups.get(group.groupId());
-        return it == null || it.checkedInEpoch > group.epoch();
+    ///
+    /// @param epoch of the group now
+    boolean mayBeStale(String groupId, int epoch) {
+        var it = groups.get(groupId);
+        return it == null || it.checkedInEpoch > epoch;
     }
 
     void checked(String groupId, int epoch) {
@@ -71,6 +77,16 @@ final class ConsumerGroupMemory {
 
     void resolving(String groupId, boolean value) {
         of(groupId).resolving = value;
+    }
+
+    /// Since when the share coordinators have been asked to found state that is not there yet, -1 if they have not.
+    long foundingSinceMs(String groupId) {
+        var it = groups.get(groupId);
+        return it == null ? NEVER : it.foundingSinceMs;
+    }
+
+    void foundingSince(String groupId, long nowMs) {
+        of(groupId).foundingSinceMs = nowMs;
     }
 
     /// The member of the classic protocol has been told to join again, and has its rebalance time-out for it.

@@ -60,7 +60,7 @@ final class ConsumerGroupPlanner {
     /// @param classic whether it joins by JoinGroup, where epochs are looked at elsewhere
     /// @throws ApiException why it is not let in
     ConsumerGroupMember admit(
-            GroupDraft draft,
+            GroupDraft<ConsumerGroup> draft,
             String memberId,
             int memberEpoch,
             @Nullable String instanceId,
@@ -91,23 +91,17 @@ final class ConsumerGroupPlanner {
 
     private static ConsumerGroupMember inEpoch(
             ConsumerGroupMember member, int memberEpoch, @Nullable Map<Uuid, Set<Integer>> owned) {
-        if (memberEpoch == CurrentAssignment.JOINING || memberEpoch == member.epoch()) {
-            return member;
-        }
-        boolean missedAnAnswer = memberEpoch < member.epoch()
-                && memberEpoch == member.current().previousEpoch()
-                && owned != null
-                && member.current().assigned().containsAll(owned);
-        if (!missedAnAnswer) {
-            throw new ApiException(
-                    Errors.FENCED_MEMBER_EPOCH,
-                    "Member " + member.id() + " is in epoch " + member.epoch() + ", not " + memberEpoch
-                            + ". Give up all partitions and join again.");
-        }
+        var current = member.current();
+        MemberEpochs.require(
+                member.id(),
+                memberEpoch,
+                current.epoch(),
+                current.previousEpoch(),
+                () -> owned != null && current.assigned().containsAll(owned));
         return member;
     }
 
-    private ConsumerGroupMember replace(GroupDraft draft, ConsumerGroupMember holder, String memberId) {
+    private ConsumerGroupMember replace(GroupDraft<ConsumerGroup> draft, ConsumerGroupMember holder, String memberId) {
         var target = draft.group().target(holder.id());
         draft.group().memberTombstones(holder.id()).forEach(draft::write);
         memory.cancelTimers(draft.groupId(), holder.id(), draft.out());
@@ -135,7 +129,7 @@ final class ConsumerGroupPlanner {
     /// @param owned what it says it has, or null
     /// @return the member as it is then
     ConsumerGroupMember progress(
-            GroupDraft draft,
+            GroupDraft<ConsumerGroup> draft,
             ConsumerGroupMember before,
             MemberMetadata metadata,
             @Nullable Map<Uuid, Set<Integer>> owned,
@@ -150,7 +144,7 @@ final class ConsumerGroupPlanner {
     ///
     /// @return whether the member subscribes to something else
     boolean refreshGroup(
-            GroupDraft draft,
+            GroupDraft<ConsumerGroup> draft,
             ConsumerGroupMember before,
             MemberMetadata metadata,
             Reply<RegexQuestion> regexes,
@@ -164,13 +158,13 @@ final class ConsumerGroupPlanner {
         boolean due = namesChanged
                 || regexChange == RegexChange.RESOLVED
                 || !assignor(groupBefore).equals(assignor(draft.group()));
-        if (due || memory.mayBeStale(draft.group())) {
+        if (due || memory.mayBeStale(draft.groupId(), draft.group().epoch())) {
             nextEpochIfDue(draft, due);
         }
         return namesChanged || regexChange == RegexChange.RESOLVED;
     }
 
-    private void nextEpochIfDue(GroupDraft draft, boolean due) {
+    private void nextEpochIfDue(GroupDraft<ConsumerGroup> draft, boolean due) {
         var group = draft.group();
         long hash = topics().hash(group.subscribedTopics());
         if (due || hash != group.epochs().metadataHash()) {
@@ -183,20 +177,15 @@ final class ConsumerGroupPlanner {
         }
     }
 
-    /// The target assignment for the group's epoch, unless the last one was made only just now: those who come
-    /// together are assigned together (KIP-1263).
-    void assignIfDue(GroupDraft draft, long nowMs) {
-        var epochs = draft.group().epochs();
-        if (epochs.group() <= epochs.assignment()) {
-            return;
-        }
-        int intervalMs = surroundings.settings().assignmentIntervalMs(draft.groupId());
-        if (intervalMs == 0 || epochs.assignedAtMs() == 0 || epochs.assignedAtMs() + intervalMs <= nowMs) {
+    /// The target assignment for the group's epoch, when its time has come.
+    void assignIfDue(GroupDraft<ConsumerGroup> draft, long nowMs) {
+        int intervalMs = surroundings.settings().assignmentIntervalMs(Group.Type.CONSUMER, draft.groupId());
+        if (draft.group().epochs().isAssignmentDue(intervalMs, nowMs)) {
             assign(draft, nowMs);
         }
     }
 
-    private void assign(GroupDraft draft, long nowMs) {
+    private void assign(GroupDraft<ConsumerGroup> draft, long nowMs) {
         var group = draft.group();
         var topics = topics();
         var members = new TreeMap<String, GroupSpec.Member>();
@@ -241,7 +230,10 @@ final class ConsumerGroupPlanner {
 
     /// Takes the member a step on towards its target.
     ConsumerGroupMember reconcile(
-            GroupDraft draft, String memberId, @Nullable Map<Uuid, Set<Integer>> owned, boolean subscriptionChanged) {
+            GroupDraft<ConsumerGroup> draft,
+            String memberId,
+            @Nullable Map<Uuid, Set<Integer>> owned,
+            boolean subscriptionChanged) {
         var group = draft.group();
         var member = group.member(memberId);
         if (!subscriptionChanged && member.current().isReconciledTo(group.assignmentEpoch())) {
@@ -264,7 +256,7 @@ final class ConsumerGroupPlanner {
         return draft.group().member(memberId);
     }
 
-    private static void limitRevocation(String groupId, ConsumerGroupMember member, GroupDraft draft) {
+    private static void limitRevocation(String groupId, ConsumerGroupMember member, GroupDraft<ConsumerGroup> draft) {
         if (member.current().is(MemberState.UNREVOKED_PARTITIONS)) {
             draft.out()
                     .schedule(
@@ -278,7 +270,7 @@ final class ConsumerGroupPlanner {
     // ---- who goes ----
 
     /// The members are gone, whatever they had is free, and the rest is assigned anew.
-    void remove(GroupDraft draft, List<ConsumerGroupMember> leaving) {
+    void remove(GroupDraft<ConsumerGroup> draft, List<ConsumerGroupMember> leaving) {
         for (var member : leaving) {
             draft.group().memberTombstones(member.id()).forEach(draft::write);
             memory.cancelTimers(draft.groupId(), member.id(), draft.out());
@@ -300,7 +292,7 @@ final class ConsumerGroupPlanner {
 
     /// @throws ApiException INVALID_REGULAR_EXPRESSION
     private RegexChange regexChange(
-            GroupDraft draft,
+            GroupDraft<ConsumerGroup> draft,
             ConsumerGroup groupBefore,
             @Nullable String before,
             MemberMetadata metadata,
@@ -331,7 +323,7 @@ final class ConsumerGroupPlanner {
         return change;
     }
 
-    private void askForTopics(GroupDraft draft, boolean isNew, Reply<RegexQuestion> asker, long nowMs) {
+    private void askForTopics(GroupDraft<ConsumerGroup> draft, boolean isNew, Reply<RegexQuestion> asker, long nowMs) {
         if (memory.isResolving(draft.groupId())) {
             return;
         }
@@ -355,7 +347,7 @@ final class ConsumerGroupPlanner {
     }
 
     /// The topics that the group's expressions stand for have been looked up.
-    void resolved(GroupDraft draft, Map<String, ResolvedRegex> answers) {
+    void resolved(GroupDraft<ConsumerGroup> draft, Map<String, ResolvedRegex> answers) {
         memory.resolving(draft.groupId(), false);
         boolean changed = false;
         for (var answer : answers.entrySet()) {

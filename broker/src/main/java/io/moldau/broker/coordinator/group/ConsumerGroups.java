@@ -145,7 +145,8 @@ final class ConsumerGroups {
         var response = new ConsumerGroupHeartbeatResponseData()
                 .setMemberId(memberId)
                 .setMemberEpoch(member.epoch())
-                .setHeartbeatIntervalMs(surroundings.settings().heartbeatIntervalMs(request.groupId()));
+                .setHeartbeatIntervalMs(
+                        surroundings.settings().heartbeatIntervalMs(Group.Type.CONSUMER, request.groupId()));
         // Who says all of this has joined, or has lost an answer, and is told all.
         boolean saysAll = request.rebalanceTimeoutMs() != -1
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
@@ -161,13 +162,13 @@ final class ConsumerGroups {
     /// there yet.
     ///
     /// @throws ApiException GROUP_ID_NOT_FOUND
-    private GroupDraft draft(String groupId, boolean joins, CoordinatorResult.Builder out) {
+    private GroupDraft<ConsumerGroup> draft(String groupId, boolean joins, CoordinatorResult.Builder out) {
         return switch (groups.find(groupId)) {
-            case ConsumerGroup group -> new GroupDraft(group, out);
+            case ConsumerGroup group -> new GroupDraft<>(group, out);
             case ClassicGroup group when joins -> migration.toConsumer(group, out);
             case null -> {
                 if (joins) {
-                    yield new GroupDraft(ConsumerGroup.empty(groupId), out);
+                    yield new GroupDraft<>(ConsumerGroup.empty(groupId), out);
                 }
                 throw notFound(groupId);
             }
@@ -211,10 +212,14 @@ final class ConsumerGroups {
 
     /// Puts off the end of the member's session.
     void keepAlive(String groupId, ConsumerGroupMember member, CoordinatorResult.Builder out) {
+        out.schedule(new GroupTimer.SessionTimeout(groupId, member.id()), sessionTimeoutMs(groupId, member));
+    }
+
+    private int sessionTimeoutMs(String groupId, ConsumerGroupMember member) {
         var classic = member.metadata().classic();
-        out.schedule(
-                new GroupTimer.SessionTimeout(groupId, member.id()),
-                classic == null ? surroundings.settings().sessionTimeoutMs(groupId) : classic.sessionTimeoutMs());
+        return classic == null
+                ? surroundings.settings().sessionTimeoutMs(Group.Type.CONSUMER, groupId)
+                : classic.sessionTimeoutMs();
     }
 
     // ---- leave ----
@@ -254,7 +259,7 @@ final class ConsumerGroups {
         if (migration.isDowngrade(group, leaving)) {
             migration.toClassic(group, leaving, nowMs, out);
         } else {
-            planner.remove(new GroupDraft(group, out), leaving);
+            planner.remove(new GroupDraft<>(group, out), leaving);
         }
     }
 
@@ -286,23 +291,7 @@ final class ConsumerGroups {
         var member = group == null ? null : group.members().get(memberId);
         if (group != null && member != null) {
             remove(group, List.of(member), nowMs, out);
-            // The log may refuse it for now; then the member's time ends once more.
-            out.then(new Completion() {
-                @Override
-                public CoordinatorResult onCommitted(long now) {
-                    return CoordinatorResult.NOTHING;
-                }
-
-                @Override
-                public CoordinatorResult onFailed(Errors error, long now) {
-                    var rest = new CoordinatorResult.Builder();
-                    var still = groups.consumer(groupId);
-                    if (still != null && still.members().get(memberId) != null) {
-                        keepAlive(groupId, member, rest);
-                    }
-                    return rest.build();
-                }
-            });
+            out.then(new MemberExpiry(groups, groupId, memberId, sessionTimeoutMs(groupId, member)));
         }
     }
 
@@ -314,8 +303,8 @@ final class ConsumerGroups {
             memory.newTopicsAt(metadataOffset);
         }
         for (var group : groups.map().values()) {
-            if (group instanceof ConsumerGroup consumers && names.stream().anyMatch(consumers::isSubscribedTo)) {
-                memory.topicsChanged(consumers.groupId());
+            if (group instanceof RecordedGroup<?> it && names.stream().anyMatch(it::isSubscribedTo)) {
+                memory.topicsChanged(it.groupId());
             }
         }
     }
@@ -323,7 +312,7 @@ final class ConsumerGroups {
     void onRegexesResolved(String groupId, Map<String, ResolvedRegex> answers, CoordinatorResult.Builder out) {
         var group = groups.consumer(groupId);
         if (group != null) {
-            planner.resolved(new GroupDraft(group, out), answers);
+            planner.resolved(new GroupDraft<>(group, out), answers);
         }
     }
 
@@ -347,7 +336,7 @@ final class ConsumerGroups {
 
     /// Forgets what is of no use any more.
     void compact() {
-        memory.retain(groupId -> groups.consumer(groupId) != null);
+        memory.retain(groupId -> groups.find(groupId) instanceof RecordedGroup<?>);
     }
 
     /// The group is gone, or is one of the other protocol now.

@@ -5,13 +5,15 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// A group of either protocol: one id is one group. What requests ask of any group is answered here.
-public sealed interface Group permits ClassicGroup, ConsumerGroup {
+/// A group of any protocol: one id is one group. What requests ask of any group is answered here.
+public sealed interface Group permits ClassicGroup, RecordedGroup {
 
     /// What ListGroups calls a group of this kind.
     enum Type {
         CLASSIC("classic"),
-        CONSUMER("consumer");
+        CONSUMER("consumer"),
+        SHARE("share"),
+        STREAMS("streams");
 
         private final String name;
 
@@ -29,10 +31,12 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     @FunctionalInterface
     interface CommitCheck {
 
-        CommitCheck ANY = (topic, partition) -> Errors.NONE;
+        CommitCheck ANY = (name, topic, partition) -> Errors.NONE;
 
         /// NONE, or why not.
-        Errors refusal(Uuid topic, int partition);
+        ///
+        /// @param topic the id of the topic of that name
+        Errors refusal(String name, Uuid topic, int partition);
     }
 
     String groupId();
@@ -42,7 +46,9 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     /// Kafka's name for the state the group is in.
     String stateName();
 
-    /// `consumer` for a group of consumers; empty for one that only has offsets.
+    /// `consumer` for a group of consumers, `share` for a share group, `streams` for one of Kafka Streams; empty for
+    /// one
+    /// that only has offsets.
     String protocolTypeName();
 
     /// How many members there are.
@@ -53,6 +59,11 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
 
     /// Whether it has no members, and nobody is about to become one.
     boolean isUnused();
+
+    /// Whether it commits offsets. Where a share group is, the share coordinators know.
+    default boolean commitsOffsets() {
+        return true;
+    }
 
     /// @param generation or epoch of the member, negative for somebody outside the group
     /// @param apiVersion of OffsetCommit, where it is not transactional

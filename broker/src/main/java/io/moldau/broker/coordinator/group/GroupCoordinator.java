@@ -37,6 +37,8 @@ import io.moldau.wire.message.OffsetDeleteRequestData;
 import io.moldau.wire.message.OffsetDeleteResponseData;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import io.moldau.wire.message.StreamsGroupDescribeResponseData;
+import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.ArrayList;
@@ -45,8 +47,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Serves the groups this node coordinates: finds the shard of a group, runs the request in it, and says what to say
@@ -93,6 +97,10 @@ public final class GroupCoordinator {
         return runtime;
     }
 
+    MetadataImage image() {
+        return image.get();
+    }
+
     // ---- members ----
 
     public void join(MemberContext context, JoinGroupRequestData request, Reply<JoinGroupResponseData> reply) {
@@ -102,7 +110,8 @@ public final class GroupCoordinator {
         }
         submit(
                 request.groupId(),
-                shard -> shard.join(context, request, reply, this::resolve, time.milliseconds()),
+                shard -> shard.join(
+                        context, request, reply, question -> resolve(question, context.sees()), time.milliseconds()),
                 error -> reply.complete(joinError(request.memberId(), error)));
     }
 
@@ -151,14 +160,29 @@ public final class GroupCoordinator {
         }
         submit(
                 request.groupId(),
-                shard -> shard.consumerHeartbeat(context, request, reply, this::resolve, time.milliseconds()),
+                shard -> shard.consumerHeartbeat(
+                        context, request, reply, question -> resolve(question, context.sees()), time.milliseconds()),
                 error -> reply.complete(ConsumerGroups.error(error, null)));
     }
 
+    public void streamsHeartbeat(
+            MemberContext context, StreamsGroupHeartbeatRequestData request, Reply<StreamsHeartbeat> reply) {
+        if (!image.get().features().hasStreamsGroups()) {
+            reply.complete(StreamsHeartbeat.error(Errors.UNSUPPORTED_VERSION, null));
+            return;
+        }
+        submit(
+                request.groupId(),
+                shard -> shard.streamsHeartbeat(context, request, reply, time.milliseconds()),
+                error -> reply.complete(StreamsHeartbeat.error(error, null)));
+    }
+
     /// Looks up what expressions stand for, and tells the shard that asked.
-    private void resolve(RegexQuestion question) {
+    ///
+    /// @param sees topics that the member may know of whose request brought the question; others are none here
+    private void resolve(RegexQuestion question, Predicate<String> sees) {
         executor.execute(() -> {
-            var answers = TopicRegexes.resolve(question.regexes(), image.get(), time.milliseconds());
+            var answers = TopicRegexes.resolve(question.regexes(), image.get(), sees, time.milliseconds());
             submit(
                     question.groupId(),
                     shard -> shard.onRegexesResolved(question.groupId(), answers),
@@ -252,12 +276,52 @@ public final class GroupCoordinator {
 
     public void describeConsumers(
             List<String> groupIds, Consumer<List<ConsumerGroupDescribeResponseData.DescribedGroup>> reply) {
-        boolean enabled = image.get().features().groupVersion() >= 1;
-        Gather.<String, ConsumerGroupDescribeResponseData.DescribedGroup>all(
+        describeEach(
+                groupIds,
+                image.get().features().groupVersion() >= 1,
+                GroupDescriber::consumer,
+                (groupId, error) -> new ConsumerGroupDescribeResponseData.DescribedGroup()
+                        .setGroupId(groupId)
+                        .setErrorCode(error.code()),
+                reply);
+    }
+
+    /// @param enabled whether the cluster has groups of this kind
+    /// @param refused what to say of a group that cannot be looked at
+    <T> void describeEach(
+            List<String> groupIds,
+            boolean enabled,
+            BiFunction<GroupDescriber, String, T> describe,
+            BiFunction<String, Errors, T> refused,
+            Consumer<List<T>> reply) {
+        Gather.<String, T>all(
+                groupIds,
+                (groupId, answer) -> {
+                    if (!enabled) {
+                        answer.complete(refused.apply(groupId, Errors.UNSUPPORTED_VERSION));
+                    } else if (groupId.isEmpty()) {
+                        answer.complete(refused.apply(groupId, Errors.INVALID_GROUP_ID));
+                    } else {
+                        submit(
+                                groupId,
+                                shard -> answered(answer, describe.apply(shard.describer(), groupId)),
+                                error -> answer.complete(refused.apply(groupId, error)));
+                    }
+                },
+                reply);
+    }
+
+    /// @param withDescription see [StreamsGroupDescriber#describe]
+    public void describeStreams(
+            List<String> groupIds,
+            boolean withDescription,
+            Consumer<List<StreamsGroupDescribeResponseData.DescribedGroup>> reply) {
+        boolean enabled = image.get().features().hasStreamsGroups();
+        Gather.<String, StreamsGroupDescribeResponseData.DescribedGroup>all(
                 groupIds,
                 (groupId, answer) -> {
                     Consumer<Errors> refused =
-                            error -> answer.complete(new ConsumerGroupDescribeResponseData.DescribedGroup()
+                            error -> answer.complete(new StreamsGroupDescribeResponseData.DescribedGroup()
                                     .setGroupId(groupId)
                                     .setErrorCode(error.code()));
                     if (!enabled) {
@@ -267,7 +331,8 @@ public final class GroupCoordinator {
                     } else {
                         submit(
                                 groupId,
-                                shard -> answered(answer, shard.describer().consumer(groupId)),
+                                shard -> answered(
+                                        answer, shard.streamsDescriber().describe(groupId, withDescription)),
                                 refused);
                     }
                 },
@@ -394,7 +459,10 @@ public final class GroupCoordinator {
         runtime.submitToAll(shard -> shard.onTopicsDeleted(topics));
     }
 
-    private void submit(String groupId, Function<GroupShard, CoordinatorResult> operation, Consumer<Errors> refused) {
+    /// Runs an operation in the shard of the group.
+    ///
+    /// @param refused told instead if that is elsewhere or not loaded yet
+    void submit(String groupId, Function<GroupShard, CoordinatorResult> operation, Consumer<Errors> refused) {
         runtime.submit(partitionFor(groupId), operation, refused);
     }
 

@@ -13,6 +13,7 @@ package io.moldau.broker.coordinator.group;
 /// @param offsetCommitTimeoutMs `offsets.commit.timeout.ms`
 /// @param maxPendingMembers how many handed-out member ids of one group may be unused at a time, a bound of ours
 /// @param consumer for groups of the consumer protocol
+/// @param share for share groups
 public record GroupCoordinatorConfig(
         int minSessionTimeoutMs,
         int maxSessionTimeoutMs,
@@ -24,7 +25,8 @@ public record GroupCoordinatorConfig(
         long offsetsRetentionCheckIntervalMs,
         int offsetCommitTimeoutMs,
         int maxPendingMembers,
-        ConsumerGroupConfig consumer) {
+        ConsumerGroupConfig consumer,
+        ShareGroupConfig share) {
 
     public static final GroupCoordinatorConfig DEFAULTS = new GroupCoordinatorConfig(
             6_000,
@@ -37,7 +39,8 @@ public record GroupCoordinatorConfig(
             600_000L,
             5_000,
             10_000,
-            ConsumerGroupConfig.DEFAULTS);
+            ConsumerGroupConfig.DEFAULTS,
+            ShareGroupConfig.DEFAULTS);
 
     public GroupCoordinatorConfig withInitialRebalanceDelayMs(int value) {
         return new GroupCoordinatorConfig(
@@ -51,7 +54,8 @@ public record GroupCoordinatorConfig(
                 offsetsRetentionCheckIntervalMs,
                 offsetCommitTimeoutMs,
                 maxPendingMembers,
-                consumer);
+                consumer,
+                share);
     }
 
     public GroupCoordinatorConfig withMaxGroupSize(int value) {
@@ -66,7 +70,8 @@ public record GroupCoordinatorConfig(
                 offsetsRetentionCheckIntervalMs,
                 offsetCommitTimeoutMs,
                 maxPendingMembers,
-                consumer);
+                consumer,
+                share);
     }
 
     public GroupCoordinatorConfig with(ConsumerGroupConfig value) {
@@ -81,6 +86,23 @@ public record GroupCoordinatorConfig(
                 offsetsRetentionCheckIntervalMs,
                 offsetCommitTimeoutMs,
                 maxPendingMembers,
+                value,
+                share);
+    }
+
+    public GroupCoordinatorConfig withShare(ShareGroupConfig value) {
+        return new GroupCoordinatorConfig(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxGroupSize,
+                newMemberJoinTimeoutMs,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                offsetCommitTimeoutMs,
+                maxPendingMembers,
+                consumer,
                 value);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.assignor.SimpleAssignor;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroupMember;
 import io.moldau.broker.coordinator.group.consumer.PartitionEpochs;
 import io.moldau.broker.coordinator.group.consumer.SubscribedTopics;
@@ -11,6 +12,7 @@ import io.moldau.wire.message.ConsumerGroupDescribeResponseData.Member;
 import io.moldau.wire.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import io.moldau.wire.message.DescribeGroupsResponseData.DescribedGroup;
 import io.moldau.wire.message.ListGroupsResponseData.ListedGroup;
+import io.moldau.wire.message.ShareGroupDescribeResponseData;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -46,7 +48,7 @@ final class GroupDescriber {
             if (!reportsMissing) {
                 return described;
             }
-            var why = it instanceof ConsumerGroup ? " is not a classic group." : " not found.";
+            var why = it instanceof RecordedGroup<?> ? " is not a classic group." : " not found.";
             return described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("Group " + groupId + why);
         }
         var protocolName = group.is(ClassicGroupState.STABLE) ? group.protocolName() : null;
@@ -115,6 +117,54 @@ final class GroupDescriber {
                 assignment
                         .topicPartitions()
                         .add(new TopicPartitions()
+                                .setTopicId(id)
+                                .setTopicName(name)
+                                .setPartitions(List.copyOf(new TreeSet<>(indexes))));
+            }
+        });
+        return assignment;
+    }
+
+    // ---- ShareGroupDescribe ----
+
+    ShareGroupDescribeResponseData.DescribedGroup share(String groupId) {
+        var described = new ShareGroupDescribeResponseData.DescribedGroup().setGroupId(groupId);
+        var it = groups.map().committed(groupId);
+        if (!(it instanceof ShareGroup group)) {
+            var why = it == null || it.isDead() ? " not found." : " is not a share group.";
+            return described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("Group " + groupId + why);
+        }
+        described
+                .setGroupState(group.stateName())
+                .setGroupEpoch(group.epoch())
+                .setAssignmentEpoch(group.epochs().assignment())
+                .setAssignorName(SimpleAssignor.NAME);
+        var topics = planner.topics();
+        for (var member : group.members().values()) {
+            var metadata = member.metadata();
+            described
+                    .members()
+                    .add(new ShareGroupDescribeResponseData.Member()
+                            .setMemberId(member.id())
+                            .setRackId(metadata.rackId())
+                            .setMemberEpoch(member.epoch())
+                            .setClientId(metadata.clientId())
+                            .setClientHost(metadata.clientHost())
+                            .setSubscribedTopicNames(metadata.topics())
+                            .setAssignment(shareAssignment(member.assignment().partitions(), topics)));
+        }
+        return described;
+    }
+
+    private static ShareGroupDescribeResponseData.Assignment shareAssignment(
+            Map<Uuid, Set<Integer>> partitions, SubscribedTopics topics) {
+        var assignment = new ShareGroupDescribeResponseData.Assignment();
+        partitions.forEach((id, indexes) -> {
+            var name = topics.name(id);
+            if (name != null) {
+                assignment
+                        .topicPartitions()
+                        .add(new ShareGroupDescribeResponseData.TopicPartitions()
                                 .setTopicId(id)
                                 .setTopicName(name)
                                 .setPartitions(List.copyOf(new TreeSet<>(indexes))));

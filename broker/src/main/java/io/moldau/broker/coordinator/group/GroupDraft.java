@@ -4,18 +4,18 @@ import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.common.Invariant;
 
-/// A consumer group as it will be with the records that an operation has planned so far.
-final class GroupDraft {
+/// A group as it will be with the records that an operation has planned so far.
+final class GroupDraft<G extends RecordedGroup<G>> {
 
-    private ConsumerGroup group;
+    private G group;
     private final CoordinatorResult.Builder out;
 
-    GroupDraft(ConsumerGroup group, CoordinatorResult.Builder out) {
+    GroupDraft(G group, CoordinatorResult.Builder out) {
         this.group = group;
         this.out = out;
     }
 
-    ConsumerGroup group() {
+    G group() {
         return group;
     }
 

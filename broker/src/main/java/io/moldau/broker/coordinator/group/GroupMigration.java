@@ -52,12 +52,12 @@ final class GroupMigration {
     /// The classic group as a consumer group, with its members in it.
     ///
     /// @throws ApiException GROUP_ID_NOT_FOUND if it has to stay what it is
-    GroupDraft toConsumer(ClassicGroup group, CoordinatorResult.Builder out) {
+    GroupDraft<ConsumerGroup> toConsumer(ClassicGroup group, CoordinatorResult.Builder out) {
         if (!group.is(ClassicGroupState.EMPTY)) {
             requireUpgradable(group);
         }
         out.write(GroupRecords.groupTombstone(group.groupId()));
-        var draft = new GroupDraft(ConsumerGroup.empty(group.groupId()), out);
+        var draft = new GroupDraft<>(ConsumerGroup.empty(group.groupId()), out);
         if (group.size() == 0) {
             return draft;
         }
@@ -102,7 +102,7 @@ final class GroupMigration {
 
     /// @return what the member subscribes to
     private static List<String> upgrade(
-            ClassicGroup group, ClassicGroupMember member, SubscribedTopics topics, GroupDraft draft) {
+            ClassicGroup group, ClassicGroupMember member, SubscribedTopics topics, GroupDraft<ConsumerGroup> draft) {
         var groupId = group.groupId();
         var subscription = EmbeddedProtocol.subscription(metadata(group, member));
         var assignment = EmbeddedProtocol.assignment(member.assignment());

@@ -5,16 +5,20 @@ package io.moldau.broker.coordinator.group;
 /// Read anew whenever one is needed, for they change while the group lives. Thread-safe.
 public interface GroupSettings {
 
-    /// `consumer.session.timeout.ms`: how long a member may be silent before it is removed.
-    int sessionTimeoutMs(String groupId);
+    /// `consumer.session.timeout.ms` and its like for other kinds of groups: how long a member may be silent before it
+    /// is removed.
+    int sessionTimeoutMs(Group.Type type, String groupId);
 
-    /// `consumer.heartbeat.interval.ms`: how often members are told to send heartbeats.
-    int heartbeatIntervalMs(String groupId);
+    /// `consumer.heartbeat.interval.ms`, the same: how often members are told to send heartbeats.
+    int heartbeatIntervalMs(Group.Type type, String groupId);
 
-    /// `consumer.assignment.interval.ms`: the shortest time between two assignments; 0 for none.
-    int assignmentIntervalMs(String groupId);
+    /// `consumer.assignment.interval.ms`, the same: the shortest time between two assignments; 0 for none.
+    int assignmentIntervalMs(Group.Type type, String groupId);
 
-    /// The same for every group.
+    /// What only streams groups have.
+    StreamsGroupSettings streams(String groupId);
+
+    /// The same for every group, and Kafka's defaults for what only streams groups have.
     static GroupSettings fixed(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
         return new Fixed(sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs);
     }
@@ -23,18 +27,23 @@ public interface GroupSettings {
     record Fixed(int sessionTimeout, int heartbeatInterval, int assignmentInterval) implements GroupSettings {
 
         @Override
-        public int sessionTimeoutMs(String groupId) {
+        public int sessionTimeoutMs(Group.Type type, String groupId) {
             return sessionTimeout;
         }
 
         @Override
-        public int heartbeatIntervalMs(String groupId) {
+        public int heartbeatIntervalMs(Group.Type type, String groupId) {
             return heartbeatInterval;
         }
 
         @Override
-        public int assignmentIntervalMs(String groupId) {
+        public int assignmentIntervalMs(Group.Type type, String groupId) {
             return assignmentInterval;
+        }
+
+        @Override
+        public StreamsGroupSettings streams(String groupId) {
+            return StreamsGroupSettings.DEFAULTS;
         }
     }
 }

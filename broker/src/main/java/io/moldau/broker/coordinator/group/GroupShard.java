@@ -15,6 +15,18 @@ import io.moldau.broker.coordinator.group.generated.GroupMetadataKey;
 import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.coordinator.group.generated.OffsetCommitKey;
 import io.moldau.broker.coordinator.group.generated.OffsetCommitValue;
+import io.moldau.broker.coordinator.group.generated.ShareGroupCurrentMemberAssignmentKey;
+import io.moldau.broker.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import io.moldau.broker.coordinator.group.generated.ShareGroupMetadataKey;
+import io.moldau.broker.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import io.moldau.broker.coordinator.group.generated.ShareGroupTargetAssignmentMemberKey;
+import io.moldau.broker.coordinator.group.generated.ShareGroupTargetAssignmentMetadataKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupMemberMetadataKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupMetadataKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTargetAssignmentMemberKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTargetAssignmentMetadataKey;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyKey;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
@@ -42,6 +54,7 @@ import io.moldau.wire.message.OffsetDeleteRequestData;
 import io.moldau.wire.message.OffsetDeleteResponseData;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.Map;
@@ -66,7 +79,10 @@ public final class GroupShard implements CoordinatorShard {
     private final ClassicGroups classic;
     private final ConsumerGroups consumers;
     private final ClassicMembers classicMembers;
+    private final ShareOperations shares;
+    private final StreamsGroups streams;
     private final GroupDescriber describer;
+    private final StreamsGroupDescriber streamsDescriber;
     private final CommittedOffsets offsets;
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
@@ -79,12 +95,15 @@ public final class GroupShard implements CoordinatorShard {
         this.consumers =
                 new ConsumerGroups(groups, config.consumer(), surroundings, memory, planner, migration, random);
         this.classicMembers = new ClassicMembers(consumers, config.consumer(), memory, planner, migration, random);
+        this.shares = new ShareOperations(groups, config.share(), surroundings, memory);
+        this.streams = new StreamsGroups(groups, surroundings);
         this.describer = new GroupDescriber(groups, planner);
+        this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
         this.offsets = new CommittedOffsets(timeline, groups, classic, config);
     }
 
     /// Plans an operation; where it is refused, nothing of the plan remains.
-    private static <T> CoordinatorResult planned(
+    static <T> CoordinatorResult planned(
             Reply<T> reply, BiFunction<Errors, @Nullable String, T> error, Consumer<CoordinatorResult.Builder> plan) {
         var out = new CoordinatorResult.Builder();
         try {
@@ -122,6 +141,8 @@ public final class GroupShard implements CoordinatorShard {
             var group = populatedConsumerGroup(request.groupId());
             if (refused != Errors.NONE) {
                 out.answer(reply, joinError(request.memberId(), refused));
+            } else if (!groups.admitsClassic(request.groupId())) {
+                out.answer(reply, joinError("", Errors.INCONSISTENT_GROUP_PROTOCOL));
             } else if (group == null) {
                 classic.join(context, request, reply, nowMs, out);
                 if (groups.consumer(request.groupId()) == null) {
@@ -178,6 +199,14 @@ public final class GroupShard implements CoordinatorShard {
                 reply, ConsumerGroups::error, out -> consumers.heartbeat(context, request, reply, regexes, nowMs, out));
     }
 
+    CoordinatorResult streamsHeartbeat(
+            MemberContext context,
+            StreamsGroupHeartbeatRequestData request,
+            Reply<StreamsHeartbeat> reply,
+            long nowMs) {
+        return planned(reply, StreamsHeartbeat::error, out -> streams.heartbeat(context, request, reply, nowMs, out));
+    }
+
     /// The topics that a group's expressions stand for have been looked up.
     CoordinatorResult onRegexesResolved(String groupId, Map<String, ResolvedRegex> answers) {
         var out = new CoordinatorResult.Builder();
@@ -190,7 +219,12 @@ public final class GroupShard implements CoordinatorShard {
     /// @param anyNew whether some have come
     CoordinatorResult onTopicsChanged(Set<String> names, boolean anyNew, long metadataOffset) {
         consumers.onTopicsChanged(names, anyNew, metadataOffset);
+        streams.onTopicsChanged(names);
         return CoordinatorResult.NOTHING;
+    }
+
+    ShareOperations shares() {
+        return shares;
     }
 
     // ---- offsets ----
@@ -237,6 +271,7 @@ public final class GroupShard implements CoordinatorShard {
     CoordinatorResult onTopicsDeleted(Map<String, Uuid> topics) {
         var out = new CoordinatorResult.Builder().splittable();
         offsets.onTopicsDeleted(topics, out);
+        shares.groups().onTopicsDeleted(topics.values(), out);
         return out.build();
     }
 
@@ -244,6 +279,7 @@ public final class GroupShard implements CoordinatorShard {
     CoordinatorResult removeOrphanedOffsets(Function<String, @Nullable Uuid> currentId) {
         var out = new CoordinatorResult.Builder().splittable();
         offsets.removeOrphans(currentId, out);
+        shares.groups().onTopicsDeleted(shares.groups().missingTopics(), out);
         return out.build();
     }
 
@@ -251,6 +287,10 @@ public final class GroupShard implements CoordinatorShard {
 
     GroupDescriber describer() {
         return describer;
+    }
+
+    StreamsGroupDescriber streamsDescriber() {
+        return streamsDescriber;
     }
 
     /// The committed groups and offsets.
@@ -281,17 +321,16 @@ public final class GroupShard implements CoordinatorShard {
         }
         boolean isEmpty = switch (group) {
             case ClassicGroup it -> it.is(ClassicGroupState.EMPTY);
-            case ConsumerGroup it -> it.members().isEmpty();
+            case RecordedGroup<?> it -> it.isUnused();
         };
         return isEmpty ? Errors.NONE : Errors.NON_EMPTY_GROUP;
     }
 
     private void writeTombstones(String groupId, CoordinatorResult.Builder out) {
-        var group = groups.consumer(groupId);
-        if (group == null) {
-            out.write(GroupRecords.groupTombstone(groupId));
-        } else {
+        if (groups.find(groupId) instanceof RecordedGroup<?> group) {
             group.tombstones().forEach(out::write);
+        } else {
+            out.write(GroupRecords.groupTombstone(groupId));
         }
     }
 
@@ -317,18 +356,26 @@ public final class GroupShard implements CoordinatorShard {
         var out = new CoordinatorResult.Builder();
         switch (timer) {
             case GroupTimer.SessionTimeout session -> {
-                if (groups.consumer(session.groupId()) == null) {
-                    classic.onSessionTimeout(session, nowMs, out);
-                } else {
-                    consumers.onSessionTimeout(session, nowMs, out);
+                switch (groups.find(session.groupId())) {
+                    case ConsumerGroup _ -> consumers.onSessionTimeout(session, nowMs, out);
+                    case ShareGroup group -> shares.groups().onSessionTimeout(group, session, out);
+                    case StreamsGroup group -> streams.onSessionTimeout(group, session.memberId(), out);
+                    case null, default -> classic.onSessionTimeout(session, nowMs, out);
                 }
             }
             case GroupTimer.InitialRebalance initial -> classic.onInitialRebalance(initial, nowMs, out);
             case GroupTimer.JoinTimeout join -> classic.onJoinTimeout(join, nowMs, out);
             case GroupTimer.SyncTimeout sync -> classic.onSyncTimeout(sync, nowMs, out);
-            case GroupTimer.RevocationTimeout revocation -> consumers.onRevocationTimeout(revocation, nowMs, out);
+            case GroupTimer.RevocationTimeout revocation -> {
+                if (groups.find(revocation.groupId()) instanceof StreamsGroup group) {
+                    streams.onRevocationTimeout(group, revocation, out);
+                } else {
+                    consumers.onRevocationTimeout(revocation, nowMs, out);
+                }
+            }
             case GroupTimer.RejoinTimeout rejoin -> consumers.onRejoinTimeout(rejoin, nowMs, out);
             case GroupTimer.FetchAssignmentTimeout fetch -> consumers.onFetchAssignmentTimeout(fetch, nowMs, out);
+            case GroupTimer.FirstMembers(String groupId) -> streams.onFirstMembers(groupId, nowMs, out);
             case GroupTimer.Cleanup() -> cleanUp(nowMs, out);
         }
         return out.build();
@@ -338,13 +385,15 @@ public final class GroupShard implements CoordinatorShard {
         out.splittable();
         for (var entry : groups.map().entries()) {
             var group = entry.getValue();
-            boolean nothingLeft = offsets.expire(group, nowMs, out);
+            // What a share group has read is kept elsewhere, for as long as it is not deleted.
+            boolean nothingLeft = group.commitsOffsets() && offsets.expire(group, nowMs, out);
             if (nothingLeft && group.isUnused()) {
                 writeTombstones(group.groupId(), out);
             }
         }
         offsets.compact();
         consumers.compact();
+        streams.compact();
         out.schedule(new GroupTimer.Cleanup(), config.offsetsRetentionCheckIntervalMs());
     }
 
@@ -367,35 +416,50 @@ public final class GroupShard implements CoordinatorShard {
             case GroupMetadataKey key -> {
                 if (record.value() != null) {
                     groups.map().put(key.group(), GroupRecords.group(key.group(), (GroupMetadataValue) record.value()));
-                } else if (groups.consumer(key.group()) == null) {
+                } else if (!(groups.find(key.group()) instanceof RecordedGroup<?>)) {
                     groups.map().remove(key.group());
                 }
             }
-            case ConsumerGroupMetadataKey key -> replay(key.groupId(), record);
-            case ConsumerGroupPartitionMetadataKey key -> replay(key.groupId(), record);
-            case ConsumerGroupMemberMetadataKey key -> replay(key.groupId(), record);
-            case ConsumerGroupTargetAssignmentMetadataKey key -> replay(key.groupId(), record);
-            case ConsumerGroupTargetAssignmentMemberKey key -> replay(key.groupId(), record);
-            case ConsumerGroupCurrentMemberAssignmentKey key -> replay(key.groupId(), record);
-            case ConsumerGroupRegularExpressionKey key -> replay(key.groupId(), record);
+            case ConsumerGroupMetadataKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupPartitionMetadataKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupMemberMetadataKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupTargetAssignmentMetadataKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupTargetAssignmentMemberKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupCurrentMemberAssignmentKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ConsumerGroupRegularExpressionKey key -> replay(ConsumerGroup.empty(key.groupId()), record);
+            case ShareGroupCurrentMemberAssignmentKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case ShareGroupMemberMetadataKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case ShareGroupMetadataKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case ShareGroupStatePartitionMetadataKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case ShareGroupTargetAssignmentMemberKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case ShareGroupTargetAssignmentMetadataKey key -> replay(ShareGroup.empty(key.groupId()), record);
+            case StreamsGroupMetadataKey key -> replay(StreamsGroup.empty(key.groupId()), record);
+            case StreamsGroupTopologyKey key -> replay(StreamsGroup.empty(key.groupId()), record);
+            case StreamsGroupMemberMetadataKey key -> replay(StreamsGroup.empty(key.groupId()), record);
+            case StreamsGroupTargetAssignmentMetadataKey key -> replay(StreamsGroup.empty(key.groupId()), record);
+            case StreamsGroupTargetAssignmentMemberKey key -> replay(StreamsGroup.empty(key.groupId()), record);
+            case StreamsGroupCurrentMemberAssignmentKey key -> replay(StreamsGroup.empty(key.groupId()), record);
             default -> throw Invariant.unreachable("a record of type " + record.type() + " was decoded for nothing");
         }
     }
 
-    /// A record of a consumer group. A tombstone founds none: compaction may have left it alone.
-    private void replay(String groupId, CoordinatorRecord record) {
-        var group = groups.consumer(groupId);
+    /// A record of a group that is made of its records. A tombstone founds none: compaction may have left it alone.
+    ///
+    /// @param founded the group without any; a classic one of its name is what an offset founded on the way here
+    private void replay(RecordedGroup<?> founded, CoordinatorRecord record) {
+        var groupId = founded.groupId();
+        var group = groups.find(groupId) instanceof RecordedGroup<?> it && it.type() == founded.type() ? it : null;
         if (group == null) {
             if (record.isTombstone()) {
                 return;
             }
-            // A classic group of this name is one that an offset founded on the way here.
-            group = ConsumerGroup.empty(groupId);
+            group = founded;
         }
         var after = group.after(record);
         if (after == null) {
             groups.map().remove(groupId);
             consumers.forget(groupId);
+            streams.memory().forget(groupId);
         } else {
             groups.map().put(groupId, after);
         }
@@ -413,6 +477,8 @@ public final class GroupShard implements CoordinatorShard {
         var out = new CoordinatorResult.Builder();
         classic.onLoaded(nowMs, out);
         consumers.onLoaded(out);
+        shares.groups().onLoaded(out);
+        streams.onLoaded(out);
         out.schedule(new GroupTimer.Cleanup(), config.offsetsRetentionCheckIntervalMs());
         return out.build();
     }
@@ -425,6 +491,11 @@ public final class GroupShard implements CoordinatorShard {
     }
 
     // ---- lookups, for metrics and tests ----
+
+    @Nullable
+    Group find(String groupId) {
+        return groups.find(groupId);
+    }
 
     @Nullable
     ClassicGroup group(String groupId) {

@@ -33,6 +33,15 @@ final class GroupTable {
         return groups.get(groupId) instanceof ConsumerGroup group ? group : null;
     }
 
+    /// Whether members of the classic protocol may join a group of this id: one of another kind stays what it is.
+    boolean admitsClassic(String groupId) {
+        return switch (groups.get(groupId)) {
+            case ShareGroup _ -> false;
+            case StreamsGroup group -> group.isUnused();
+            case null, default -> true;
+        };
+    }
+
     /// The group, or a new classic one: what a commit founds is a place for offsets.
     Group getOrCreate(String groupId, long nowMs) {
         var group = groups.get(groupId);
@@ -45,11 +54,10 @@ final class GroupTable {
         return group;
     }
 
-    /// Removes an empty consumer group, so that a classic one can be founded in its place. Nothing that the operation
-    /// writes is replayed then.
+    /// Removes an empty group of another protocol, so that a classic one can be founded in its place. Nothing that the
+    /// operation writes is replayed then.
     void makeRoomForClassic(String groupId, CoordinatorResult.Builder out) {
-        var group = consumer(groupId);
-        if (group != null) {
+        if (find(groupId) instanceof RecordedGroup<?> group) {
             group.tombstones().forEach(out::write);
             out.withoutReplay();
             groups.remove(groupId);

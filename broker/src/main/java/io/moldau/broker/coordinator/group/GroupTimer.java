@@ -43,7 +43,8 @@ sealed interface GroupTimer extends TimerEvent {
     /// As [JoinBarrier].
     record SyncBarrier(String groupId) {}
 
-    /// A member of a consumer group had its time to give partitions up; without meaning once it has another epoch.
+    /// A member of a consumer or streams group had its time to give something up; without meaning once it has another
+    /// epoch.
     record RevocationTimeout(String groupId, String memberId, int memberEpoch) implements GroupTimer {
         @Override
         public Object key() {
@@ -64,6 +65,14 @@ sealed interface GroupTimer extends TimerEvent {
 
     /// A member of the classic protocol in a consumer group had its time to ask for its assignment.
     record FetchAssignmentTimeout(String groupId, String memberId) implements GroupTimer {
+        @Override
+        public Object key() {
+            return this;
+        }
+    }
+
+    /// A new streams group had its time to wait for further members.
+    record FirstMembers(String groupId) implements GroupTimer {
         @Override
         public Object key() {
             return this;

@@ -70,6 +70,13 @@ public final class PartitionCoordinatorLog implements CoordinatorLog {
         }
     }
 
+    /// Deletes the records below the offset if this node leads the partition. Blocks for the disk.
+    ///
+    /// @throws ApiException if it does not, or the disk fails
+    public void deleteBefore(TopicPartition id, long offset) {
+        partitions.online(id).deleteRecordsBefore(offset);
+    }
+
     @Override
     public void append(TopicPartition id, int leaderEpoch, ByteBuffer batch, AppendListener listener) {
         append(id, leaderEpoch, batch, TransactionTerms.NONE, listener);

@@ -2,11 +2,11 @@ package io.moldau.broker.coordinator.runtime;
 
 import io.moldau.common.Errors;
 
-/// A state machine over one partition of an internal topic. Pure: it has no clock, thread, socket or file; whoever
-/// calls it owns it for the length of the call.
+/// A state machine over one partition of an internal topic. Pure: it has no clock, thread, socket or file;
+/// whoever calls it owns it for the length of the call.
 ///
-/// Hard state changes only by [#replay], which runs the same on loading and on writing. Soft state (who waits for what)
-/// lives beside it and is gone when the shard is.
+/// Hard state changes only by [#replay], which runs the same on loading and on writing. Soft state (who waits
+/// for what) lives beside it and is gone when the shard is.
 public interface CoordinatorShard {
 
     /// Where the shard's uncommitted changes are kept.
@@ -19,6 +19,13 @@ public interface CoordinatorShard {
 
     /// Applies the end of a transaction.
     void replayEndTransaction(long producerId, short producerEpoch, boolean committed);
+
+    /// A batch is committed, and where it is in the log: for shards that know which of their records are still
+    /// needed. While loading, told after the records of each batch.
+    ///
+    /// @param sequence what [Timeline#sequence] was when its records were replayed
+    /// @param firstOffset of the batch
+    default void onCommitted(long sequence, long firstOffset) {}
 
     /// The whole log has been replayed; the shard starts to serve.
     CoordinatorResult onLoaded(long nowMs);

@@ -382,6 +382,7 @@ final class ShardRunner<S extends CoordinatorShard> {
             uncommitted.removeFirst();
             batch.cancelTimeout();
             shard.timeline().commitUpTo(batch.sequence());
+            shard.onCommitted(batch.sequence(), batch.lastOffset() - batch.recordCount() + 1);
             services.metrics().batchCommitted(partition, services.time().nanoseconds() - batch.plannedNanos());
             commit(batch.takeCompletions());
         }
@@ -558,6 +559,7 @@ final class ShardRunner<S extends CoordinatorShard> {
                 }
                 replayed++;
             }
+            shard.onCommitted(Timeline.COMMITTED, batch.baseOffset());
         }
         return next;
     }

@@ -21,7 +21,8 @@ public final class Timeline {
         sequence = newSequence;
     }
 
-    long sequence() {
+    /// The batch that changes belong to at the moment.
+    public long sequence() {
         return sequence;
     }
 

@@ -6,6 +6,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
@@ -581,7 +582,7 @@ public final class TransactionShard implements CoordinatorShard {
         @Override
         public CoordinatorResult onFailed(Errors error, long nowMs) {
             var out = new CoordinatorResult.Builder();
-            tell(storeError(error), out);
+            tell(StoreErrors.told(error), out);
             if (error == Errors.REQUEST_TIMED_OUT) {
                 out.then(this);
             } else {
@@ -596,17 +597,6 @@ public final class TransactionShard implements CoordinatorShard {
                 out.answer(reply, error);
             }
         }
-    }
-
-    /// What clients of the coordinator are told when the log refuses a record.
-    private static Errors storeError(Errors error) {
-        return switch (error) {
-            case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT ->
-                Errors.COORDINATOR_NOT_AVAILABLE;
-            case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
-            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> Errors.UNKNOWN_SERVER_ERROR;
-            default -> error;
-        };
     }
 
     private CoordinatorResult fetchId(IdWanted wanted) {

@@ -107,6 +107,7 @@ record FetcherState(
             case FollowerOutcome.Position(long logEndOffset, int latestEpoch) ->
                 begin(leaderEpoch, logEndOffset, latestEpoch);
             case FollowerOutcome.Superseded ignored -> in(Phase.AWAITING_METADATA);
+            case FollowerOutcome.DiskFull ignored -> backedOff(backOff, nowNanos);
             case FollowerOutcome.Failed failed ->
                 switch (failed.error()) {
                     case KAFKA_STORAGE_ERROR -> in(Phase.FAILED);

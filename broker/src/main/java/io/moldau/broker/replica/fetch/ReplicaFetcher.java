@@ -18,6 +18,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchRequestData.FetchPartition;
 import io.moldau.wire.message.FetchRequestData.FetchTopic;
@@ -182,9 +183,8 @@ final class ReplicaFetcher {
 
     // --- from the thread that publishes metadata ---
 
-    /// Where the leader listens; null while that is not known. Whatever is known of the leader is news: a
-    /// pause after
-    /// failures ends.
+    /// Where the leader listens; null while that is not known. Whatever is known of the leader is news: a pause
+    /// after failures ends.
     void reachAt(@Nullable Endpoint newAddress) {
         mailbox.submit(() -> {
             if (newAddress == null || !newAddress.equals(address)) {
@@ -540,11 +540,16 @@ final class ReplicaFetcher {
                     asked.leaderEpoch(),
                     error);
         }
-        FetcherState.Step step = asked.on(
-                answer,
-                it.partition.log().leaderEpochs(),
-                backOff,
-                services.time().nanoseconds());
+        LeaderEpochHistory epochs;
+        try {
+            epochs = it.partition.log().leaderEpochs();
+        } catch (ApiException e) {
+            // The first who looks into the log's files finds that they cannot be used.
+            applied(it, asked, 0, new FollowerOutcome.Failed(e.error(), String.valueOf(e.getMessage())));
+            return;
+        }
+        FetcherState.Step step =
+                asked.on(answer, epochs, backOff, services.time().nanoseconds());
         enter(it, step.next());
         switch (step.effect()) {
             case null -> {}

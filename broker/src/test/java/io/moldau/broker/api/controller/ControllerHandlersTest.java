@@ -9,6 +9,7 @@ import io.moldau.broker.config.LogLevels;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterConfigsResponseData;
@@ -24,12 +25,15 @@ import io.moldau.wire.message.DeleteTopicsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData.DeleteTopicState;
 import io.moldau.wire.message.DeleteTopicsResponseData;
 import io.moldau.wire.message.DeleteTopicsResponseData.DeletableTopicResult;
+import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.ElectLeadersResponseData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import io.moldau.wire.message.IncrementalAlterConfigsResponseData;
 import io.moldau.wire.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import io.moldau.wire.protocol.ApiKey;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +51,24 @@ class ControllerHandlersTest {
     private final TestMetadata metadata = TestMetadata.oneBroker();
     private final FakeController controller = new FakeController();
     private final Forwarder forwarder = new Forwarder(controller);
+
+    /// Version 0 has a place for errors at partitions only.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aRefusedElectionIsToldForEachPartition(int version) {
+        controller.failing(new ApiException(Errors.REQUEST_TIMED_OUT));
+        var topic = new ElectLeadersRequestData.TopicPartitions().setTopic("t").setPartitions(List.of(0, 1));
+        var answer = Call.answer(
+                new ForwardingHandler<ElectLeadersRequestData>(forwarder, AclOperation.ALTER),
+                ApiKey.ELECT_LEADERS,
+                version,
+                new ElectLeadersRequestData().setTopicPartitions(List.of(topic)),
+                ElectLeadersResponseData.class);
+        assertThat(answer.errorCode()).isEqualTo(version == 0 ? 0 : Errors.REQUEST_TIMED_OUT.code());
+        assertThat(answer.replicaElectionResults().getFirst().partitionResult())
+                .extracting(partition -> partition.errorCode())
+                .containsExactly(Errors.REQUEST_TIMED_OUT.code(), Errors.REQUEST_TIMED_OUT.code());
+    }
 
     // --- topics ---
 
@@ -244,6 +266,44 @@ class ControllerHandlersTest {
         assertThat(levels.levels).containsOnly(Map.entry("root", "INFO"), Map.entry("a.B", "INFO"));
     }
 
+    private static final String STORE = "listener.name.ssl.ssl.keystore.location";
+
+    /// A broker whose only good key store is `/good`.
+    private static final LocalBroker LOCAL = new LocalBroker(
+            1,
+            List.of(Path.of("/a"), Path.of("/b")),
+            new StoreCheck(
+                    overrides -> overrides.getOrDefault(STORE, "/good").equals("/good")
+                            ? null
+                            : "there is no file " + overrides.get(STORE),
+                    Runnable::run));
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "/a | ''",
+                "/b/../a,/b | ''",
+                "* | ''",
+                "'' | ''",
+                "/a,/c | names /c, which is not in log.dirs. There are /a, /b.",
+                "/a,/b,/a | names /a twice",
+                "*,/a | others beside it"
+            })
+    void onlyOwnLogDirectoriesAreCordoned(String value, String reason) {
+        controller.answering(request -> new IncrementalAlterConfigsResponseData()
+                .setResponses(List.of(new AlterConfigsResourceResponse()
+                        .setResourceType((byte) 4)
+                        .setResourceName("1"))));
+        metadata.config(new ConfigResource(ConfigResource.Type.BROKER, "1"), "cordoned.log.dirs", value)
+                .publish();
+        var answer = alter(1, resource(4, "1", "cordoned.log.dirs", value)).getFirst();
+        assertThat(answer.errorCode()).isEqualTo((reason.isEmpty() ? Errors.NONE : Errors.INVALID_REQUEST).code());
+        if (!reason.isEmpty()) {
+            assertThat(answer.errorMessage()).contains(reason);
+        }
+    }
+
     private static AlterConfigsResource resource(int type, String name, String key, @Nullable String value) {
         return new AlterConfigsResource()
                 .setResourceType((byte) type)
@@ -257,7 +317,7 @@ class ControllerHandlersTest {
     private List<AlterConfigsResourceResponse> alter(int version, AlterConfigsResource... resources) {
         return Call.answer(
                         new IncrementalAlterConfigsHandler(
-                                forwarder, metadata.cache(), 1, new LoggerChanges(1, levels)),
+                                forwarder, metadata.cache(), LOCAL, new LoggerChanges(1, levels)),
                         ApiKey.INCREMENTAL_ALTER_CONFIGS,
                         version,
                         new IncrementalAlterConfigsRequestData().setResources(List.of(resources)),
@@ -306,7 +366,8 @@ class ControllerHandlersTest {
                 .setResponses(List.of(new AlterConfigsResourceResponse()
                         .setResourceType((byte) 2)
                         .setResourceName("t"))));
-        var handler = new IncrementalAlterConfigsHandler(forwarder, metadata.cache(), 1, new LoggerChanges(1, levels));
+        var handler =
+                new IncrementalAlterConfigsHandler(forwarder, metadata.cache(), LOCAL, new LoggerChanges(1, levels));
         var request =
                 new IncrementalAlterConfigsRequestData().setResources(List.of(resource(2, "t", "retention.ms", "1")));
         Call first = new Call(ApiKey.INCREMENTAL_ALTER_CONFIGS, 1).to(handler, request);
@@ -345,7 +406,7 @@ class ControllerHandlersTest {
     void theOlderRequestIsCheckedAlike(int version) {
         controller.failing(new ApiException(Errors.REQUEST_TIMED_OUT, "too late"));
         var response = Call.answer(
-                new AlterConfigsHandler(forwarder, metadata.cache(), 1),
+                new AlterConfigsHandler(forwarder, metadata.cache(), LOCAL),
                 ApiKey.ALTER_CONFIGS,
                 version,
                 new AlterConfigsRequestData()
@@ -359,5 +420,46 @@ class ControllerHandlersTest {
         assertThat(response.responses())
                 .singleElement()
                 .satisfies(it -> assertThat(it.errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code()));
+    }
+
+    @Test
+    void aBrokenKeyStoreNeverReachesTheController() {
+        controller.answering(request -> new IncrementalAlterConfigsResponseData()
+                .setResponses(((IncrementalAlterConfigsRequestData) request)
+                        .resources().stream()
+                                .map(it -> new AlterConfigsResourceResponse()
+                                        .setResourceType(it.resourceType())
+                                        .setResourceName(it.resourceName()))
+                                .toList()));
+        metadata.config(ConfigResource.topic("t"), "retention.ms", "1").publish();
+        var both = alter(1, resource(4, "1", STORE, "/nowhere"), resource(2, "t", "retention.ms", "1"));
+        assertThat(error(both, "1")).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(both).anySatisfy(it -> assertThat(it.errorMessage()).contains("no file /nowhere"));
+        assertThat(error(both, "t")).isEqualTo(Errors.NONE);
+        assertThat(controller.requests()).hasSize(1);
+
+        metadata.config(ConfigResource.broker(1), STORE, "/good").publish();
+        assertThat(error(alter(1, resource(4, "1", STORE, "/good")), "1")).isEqualTo(Errors.NONE);
+        assertThat(controller.requests()).hasSize(2);
+    }
+
+    @Test
+    void neitherByTheOlderRequest() {
+        var response = Call.answer(
+                new AlterConfigsHandler(forwarder, metadata.cache(), LOCAL),
+                ApiKey.ALTER_CONFIGS,
+                2,
+                new AlterConfigsRequestData()
+                        .setResources(List.of(new AlterConfigsRequestData.AlterConfigsResource()
+                                .setResourceType((byte) 4)
+                                .setResourceName("1")
+                                .setConfigs(List.of(new AlterConfigsRequestData.AlterableConfig()
+                                        .setName(STORE)
+                                        .setValue("/nowhere"))))),
+                AlterConfigsResponseData.class);
+        assertThat(response.responses())
+                .singleElement()
+                .satisfies(it -> assertThat(it.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code()));
+        assertThat(controller.requests()).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.request.ColdReadCredit;
 import org.junit.jupiter.api.Test;
 
 class ColdReadsTest {

@@ -3,19 +3,30 @@ package io.moldau.broker.api.data;
 import io.moldau.broker.api.transaction.TransactionApis;
 import io.moldau.broker.coordinator.transaction.IdleTransactions;
 import io.moldau.broker.coordinator.transaction.ProducerIds;
+import io.moldau.broker.net.Access;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.net.PooledMemory;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.TopicSettings;
+import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.share.KeptLetters;
+import io.moldau.broker.share.MemoryShareState;
+import io.moldau.broker.share.ShareCounters;
+import io.moldau.broker.share.SharePartition;
+import io.moldau.broker.share.SharePartitions;
+import io.moldau.broker.share.ShareSessions;
+import io.moldau.broker.share.TestShareSettings;
 import io.moldau.broker.transaction.TestVerification;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
@@ -23,6 +34,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
+import io.moldau.common.time.TimerThread;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.dir.LogDirs;
@@ -30,6 +42,7 @@ import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.channel.NodeToController;
+import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -37,6 +50,7 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.quota.QuotaKey;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
@@ -56,6 +70,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,6 +98,12 @@ public final class DataNode implements AutoCloseable {
     final FetchSessions sessions;
     final TailCache tails;
     final FaultHandler.Recording faults = new FaultHandler.Recording();
+    final MemoryShareState shareState = new MemoryShareState();
+    final TestShareSettings shareSettings = new TestShareSettings();
+    final KeptLetters letters = new KeptLetters();
+    final SharePartitions sharePartitions;
+    final ShareSessions shareSessions;
+    private final TimerThread timer;
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     DataNode(Path directory) throws IOException {
@@ -112,17 +133,21 @@ public final class DataNode implements AutoCloseable {
                 partitions, (of, topic) -> settings.getOrDefault(topic, new TopicSettings(LogConfig.DEFAULTS, 1)));
         sessions = new FetchSessions(sessionSlots, random);
         RequestRouter.Builder router = RequestRouter.builder().metrics(metrics);
-        DataApis.register(
-                router,
-                new DataApis.Services(
-                        partitions,
-                        sessions,
-                        diskThreads,
-                        memory,
-                        time,
-                        55 << 20,
-                        ReadReplicas.LEADER_ONLY,
-                        TestVerification.withoutCoordinator(partitions)));
+        timer = new TimerThread("data-node-timer", time, faults);
+        sharePartitions = new SharePartitions(new SharePartition.Services(
+                shareState, shareSettings, letters, new ShareCounters(), time, timer, diskThreads));
+        shareSessions = new ShareSessions(sessionSlots, sharePartitions);
+        var services = new DataApis.Services(
+                partitions,
+                sessions,
+                diskThreads,
+                memory,
+                time,
+                55 << 20,
+                ReadReplicas.LEADER_ONLY,
+                TestVerification.withoutCoordinator(partitions));
+        DataApis.register(router, services);
+        DataApis.registerShare(router, services, new DataApis.ShareServices(shareSessions, shareSettings));
         TransactionApis.register(
                 router,
                 IdleTransactions.coordinator(
@@ -131,6 +156,7 @@ public final class DataNode implements AutoCloseable {
                         time,
                         new HashedWheelTimer(0, () -> {}),
                         diskThreads),
+                () -> image,
                 group -> new TopicPartition("__consumer_offsets", 0));
         router.on(ApiKey.API_VERSIONS, ApiVersionsRequestData.class, (context, request) -> {
             var response = new ApiVersionsResponseData();
@@ -163,7 +189,16 @@ public final class DataNode implements AutoCloseable {
             }
             context.respond(response);
         });
-        server = new NettyServer(network, loops, router.build(), metrics);
+        // Windows of one second and what follows, so that tests need not wait long.
+        server = new NettyServer(
+                network,
+                loops,
+                router.build(),
+                NodeRequestHandler.NONE,
+                new ClientQuotas(() -> image.quotas(), time::nanoseconds, 2, 1),
+                ConnectionRates.unlimited(),
+                metrics,
+                Access.OPEN);
         address = server.bind(new ListenerConfig(LISTENER, "PLAINTEXT", "127.0.0.1", port));
     }
 
@@ -257,6 +292,14 @@ public final class DataNode implements AutoCloseable {
         return id;
     }
 
+    /// Sets a quota of a client id.
+    synchronized void quota(String clientId, QuotaKey key, double limit) {
+        var delta = new MetadataDelta(image);
+        delta.replay(MetadataRecords.of(ClientQuotasImage.toRecord(
+                new ClientQuotasImage.Entity(Map.of("client-id", Optional.of(clientId))), key.text(), limit)));
+        publish(delta);
+    }
+
     /// Says that a partition has another registration now.
     synchronized void change(String topic, int partition, PartitionRegistration registration) {
         Uuid id = Objects.requireNonNull(image.topics().topic(topic)).id();
@@ -297,6 +340,9 @@ public final class DataNode implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        shareSessions.close();
+        sharePartitions.close();
+        timer.close();
         diskThreads.close();
         partitions.close();
         loops.close();

@@ -18,9 +18,15 @@ public final class RawClient implements AutoCloseable {
 
     public final Socket socket = new Socket();
     private final DataInputStream in;
+    private final String clientId;
     private int correlationId;
 
     public RawClient(InetSocketAddress address) {
+        this(address, "raw");
+    }
+
+    public RawClient(InetSocketAddress address, String clientId) {
+        this.clientId = clientId;
         try {
             socket.connect(address);
             socket.setSoTimeout(20_000);
@@ -37,7 +43,7 @@ public final class RawClient implements AutoCloseable {
                 .setRequestApiKey(api.id())
                 .setRequestApiVersion((short) version)
                 .setCorrelationId(++correlationId)
-                .setClientId("raw")
+                .setClientId(clientId)
                 .write(out, api.requestHeaderVersion((short) version));
         request.write(out, (short) version);
         ByteBuffer body = out.toByteBuffer();

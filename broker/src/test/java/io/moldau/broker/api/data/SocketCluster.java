@@ -284,6 +284,7 @@ final class SocketCluster implements AutoCloseable {
                     router,
                     IdleTransactions.coordinator(
                             new ProducerIds(id, this::epoch, controller()), () -> known, time, timer, diskThreads),
+                    () -> known,
                     group -> new TopicPartition("__consumer_offsets", 0));
             router.on(ApiKey.API_VERSIONS, ApiVersionsRequestData.class, (context, request) -> {
                 var response = new ApiVersionsResponseData();

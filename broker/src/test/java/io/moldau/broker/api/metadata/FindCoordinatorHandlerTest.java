@@ -1,15 +1,18 @@
 package io.moldau.broker.api.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.broker.api.Call;
 import io.moldau.broker.api.FakeController;
 import io.moldau.broker.api.TestMetadata;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.metadata.TopicCreator.InternalTopic;
 import io.moldau.common.Errors;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsResponseData;
@@ -180,5 +183,25 @@ class FindCoordinatorHandlerTest {
         FindCoordinatorResponseData response = Call.answer(
                 handler(true), ApiKey.FIND_COORDINATOR, 6, group(6, "g"), FindCoordinatorResponseData.class);
         assertThat(only(6, response).errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    }
+
+    @Test
+    void brokersFindTheCoordinatorOfAPartitionOfAShareGroup() {
+        metadata.topic(ShareStateTopic.NAME, 5).publish();
+        var request = group(6, "g:AAAAAAAAAAcAAAAAAAAABw:0", "g").setKeyType((byte) 2);
+        var response =
+                Call.answer(handler(false), ApiKey.FIND_COORDINATOR, 6, request, FindCoordinatorResponseData.class);
+        assertThat(response.coordinators())
+                .extracting(Coordinator::key, Coordinator::nodeId, Coordinator::errorCode)
+                .containsExactly(
+                        tuple("g:AAAAAAAAAAcAAAAAAAAABw:0", 1, (short) 0),
+                        tuple("g", -1, Errors.INVALID_REQUEST.code()));
+
+        var call = new Call(ApiKey.FIND_COORDINATOR, 6)
+                .by((operation, type, name) -> operation == AclOperation.DESCRIBE)
+                .to(handler(false), request);
+        assertThat(((FindCoordinatorResponseData) call.response()).coordinators())
+                .extracting(Coordinator::errorCode)
+                .containsOnly(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
     }
 }

@@ -8,6 +8,7 @@ import io.moldau.broker.api.TestMetadata;
 import io.moldau.broker.metadata.AuthorizedOperations;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.TopicCreator;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.testing.MockTime;
@@ -201,8 +202,9 @@ class MetadataHandlerTest {
         MetadataRequestData request =
                 named("t").setIncludeTopicAuthorizedOperations(true).setIncludeClusterAuthorizedOperations(true);
         MetadataResponseData response = ask(8, request);
-        assertThat(response.clusterAuthorizedOperations()).isEqualTo(AuthorizedOperations.CLUSTER);
-        assertThat(response.topics().getFirst().topicAuthorizedOperations()).isEqualTo(AuthorizedOperations.TOPIC);
+        assertThat(response.clusterAuthorizedOperations()).isEqualTo(AuthorizedOperations.ofCluster(Rights.ALL));
+        assertThat(response.topics().getFirst().topicAuthorizedOperations())
+                .isEqualTo(AuthorizedOperations.ofTopic(Rights.ALL, "t"));
         assertThat(ask(8, named("t")).topics().getFirst().topicAuthorizedOperations())
                 .isEqualTo(AuthorizedOperations.NOT_ASKED);
     }

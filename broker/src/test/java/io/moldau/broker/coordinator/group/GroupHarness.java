@@ -38,6 +38,8 @@ import io.moldau.wire.message.OffsetDeleteResponseData;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
+import io.moldau.wire.message.StreamsGroupHeartbeatResponseData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import io.moldau.wire.message.SyncGroupResponseData;
@@ -67,7 +69,38 @@ final class GroupHarness {
 
     private record Armed(TimerEvent event, long deadlineMs) {}
 
+    /// The fixed ones, but for those of streams groups.
+    private final class Settings implements GroupSettings {
+        private final GroupSettings others;
+
+        Settings(GroupSettings others) {
+            this.others = others;
+        }
+
+        @Override
+        public int sessionTimeoutMs(Group.Type type, String id) {
+            return others.sessionTimeoutMs(type, id);
+        }
+
+        @Override
+        public int heartbeatIntervalMs(Group.Type type, String id) {
+            return others.heartbeatIntervalMs(type, id);
+        }
+
+        @Override
+        public int assignmentIntervalMs(Group.Type type, String id) {
+            return others.assignmentIntervalMs(type, id);
+        }
+
+        @Override
+        public StreamsGroupSettings streams(String id) {
+            return streams;
+        }
+    }
+
     private final GroupCoordinatorConfig config;
+    private StreamsGroupSettings streams =
+            new StreamsGroupSettings(Integer.MAX_VALUE, 0, 0, 60_000, 10_000L, List.of());
     private final SplittableRandom random;
     private final GroupSurroundings surroundings;
     private MetadataImage image = MetadataImage.EMPTY;
@@ -97,7 +130,7 @@ final class GroupHarness {
         this.random = new SplittableRandom(seed);
         this.surroundings = new GroupSurroundings(
                 () -> image,
-                GroupSettings.fixed(CONSUMER_SESSION_MS, CONSUMER_HEARTBEAT_MS, assignmentIntervalMs),
+                new Settings(GroupSettings.fixed(CONSUMER_SESSION_MS, CONSUMER_HEARTBEAT_MS, assignmentIntervalMs)),
                 rebalances::add);
         this.shard = new GroupShard(config, random.split(), surroundings);
         shard.timeline().writeAt(sequence);
@@ -222,8 +255,29 @@ final class GroupHarness {
     void answerRegexes() {
         for (var question : List.copyOf(regexQuestions)) {
             regexQuestions.remove(question);
-            run(shard.onRegexesResolved(question.groupId(), TopicRegexes.resolve(question.regexes(), image, nowMs)));
+            run(shard.onRegexesResolved(
+                    question.groupId(), TopicRegexes.resolve(question.regexes(), image, topic -> true, nowMs)));
         }
+    }
+
+    // ---- streams protocol ----
+
+    void streams(StreamsGroupSettings settings) {
+        streams = settings;
+    }
+
+    StreamsGroup streamsGroup() {
+        return (StreamsGroup) Objects.requireNonNull(shard.find(groupId), "no group " + groupId);
+    }
+
+    Answer<StreamsHeartbeat> heartbeat(StreamsGroupHeartbeatRequestData request, int version) {
+        var answer = new Answer<StreamsHeartbeat>();
+        run(shard.streamsHeartbeat(context(version), request, answer, nowMs));
+        return answer;
+    }
+
+    StreamsGroupHeartbeatResponseData heartbeat(StreamsGroupHeartbeatRequestData request) {
+        return heartbeat(request, 1).get().response();
     }
 
     ClassicGroup group() {
@@ -356,7 +410,7 @@ final class GroupHarness {
     // ---- requests ----
 
     static MemberContext context(int version) {
-        return new MemberContext("client", "/127.0.0.1", (short) version);
+        return new MemberContext("client", "/127.0.0.1", (short) version, topic -> true);
     }
 
     JoinGroupRequestData joinRequest(String memberId) {

@@ -14,6 +14,22 @@ import io.moldau.broker.coordinator.group.generated.GroupMetadataKey;
 import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.coordinator.group.generated.OffsetCommitKey;
 import io.moldau.broker.coordinator.group.generated.OffsetCommitValue;
+import io.moldau.broker.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.CopartitionGroup;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.Subtopology;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.TopicConfig;
+import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.TopicInfo;
+import io.moldau.broker.coordinator.group.share.ShareGroupRecords;
+import io.moldau.broker.coordinator.group.share.ShareMember;
+import io.moldau.broker.coordinator.group.share.SharePartitions;
+import io.moldau.broker.coordinator.group.streams.CurrentTasks;
+import io.moldau.broker.coordinator.group.streams.HeldTasks;
+import io.moldau.broker.coordinator.group.streams.StreamsGroupMetadata;
+import io.moldau.broker.coordinator.group.streams.StreamsGroupRecords;
+import io.moldau.broker.coordinator.group.streams.StreamsMemberMetadata;
+import io.moldau.broker.coordinator.group.streams.StreamsTopology;
+import io.moldau.broker.coordinator.group.streams.TaskId;
+import io.moldau.broker.coordinator.group.streams.Tasks;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.common.Uuid;
 import io.moldau.testing.Seeds;
@@ -25,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
@@ -162,12 +179,139 @@ class GroupRecordParityTest {
         check(ConsumerGroupRecords.regexTombstone("g", "a.*"));
     }
 
+    @Seeds
+    void shareGroups(long seed) {
+        var random = new SplittableRandom(seed);
+        var group = text(random);
+        check(ShareGroupRecords.epoch(group, random.nextInt(), random.nextLong()));
+        check(ShareGroupRecords.targetEpoch(group, random.nextInt(), random.nextInt(2) * random.nextLong()));
+        check(ShareGroupRecords.target(group, text(random), Map.of(Uuid.random(random), Set.of(3, 1, 2))));
+        check(ShareGroupRecords.current(
+                group,
+                text(random),
+                new ShareMember.Assignment(
+                        random.nextInt(), random.nextInt(), Map.of(Uuid.random(random), Set.of(0, 5)))));
+        check(ShareGroupRecords.member(
+                group,
+                text(random),
+                new ShareMember.Metadata(
+                        random.nextBoolean() ? text(random) : null,
+                        text(random),
+                        text(random),
+                        List.of("a", text(random)))));
+        var begun = Uuid.random(random);
+        var ready = Uuid.random(random);
+        var going = Uuid.random(random);
+        var partitions = SharePartitions.NONE
+                .founding(Map.of(
+                        begun, new SharePartitions.Topic(text(random), Set.of(2, 1)),
+                        ready, new SharePartitions.Topic(text(random), Set.of(0)),
+                        going, new SharePartitions.Topic(text(random), Set.of(7))))
+                .founded(Map.of(ready, Set.of(0), going, Set.of(7)))
+                .deleting(List.of(going));
+        check(ShareGroupRecords.partitions(group, partitions));
+        assertThat(ShareGroupRecords.partitions((ShareGroupStatePartitionMetadataValue) Objects.requireNonNull(
+                        ShareGroupRecords.partitions(group, partitions).value())))
+                .isEqualTo(partitions);
+    }
+
     @Test
-    void theRecordTypesOfShareAndStreamsGroupsAreSkipped() {
-        for (short type = 9; type < 30; type++) {
-            if (type == ConsumerGroupRecords.REGEX) {
-                continue;
-            }
+    void tombstonesOfShareGroups() {
+        check(ShareGroupRecords.epochTombstone("g"));
+        check(ShareGroupRecords.memberTombstone("g", "m"));
+        check(ShareGroupRecords.targetEpochTombstone("g"));
+        check(ShareGroupRecords.targetTombstone("g", "m"));
+        check(ShareGroupRecords.currentTombstone("g", "m"));
+        check(ShareGroupRecords.partitionsTombstone("g"));
+    }
+
+    @Seeds
+    void streamsGroups(long seed) {
+        var random = new SplittableRandom(seed);
+        var group = text(random);
+        check(StreamsGroupRecords.metadata(
+                group,
+                new StreamsGroupMetadata(
+                        random.nextInt(),
+                        random.nextLong(),
+                        random.nextInt(-1, 3),
+                        new TreeMap<>(Map.of("num.standby.replicas", text(random))),
+                        random.nextInt(-2, 2),
+                        random.nextInt(-1, 2))));
+        check(StreamsGroupRecords.metadata(group, StreamsGroupMetadata.FIRST));
+        check(StreamsGroupRecords.targetEpoch(group, random.nextInt(), random.nextInt(2) * random.nextLong()));
+        check(StreamsGroupRecords.target(group, text(random), new Tasks(tasks(random), tasks(random), tasks(random))));
+        check(StreamsGroupRecords.current(
+                group,
+                text(random),
+                new CurrentTasks(random.nextInt(), random.nextInt(), MemberState.STABLE, held(random), held(random))));
+        check(StreamsGroupRecords.member(
+                group,
+                text(random),
+                new StreamsMemberMetadata(
+                        random.nextBoolean() ? text(random) : null,
+                        random.nextBoolean() ? text(random) : null,
+                        text(random),
+                        text(random),
+                        random.nextInt(),
+                        random.nextInt(),
+                        text(random),
+                        random.nextBoolean()
+                                ? new StreamsMemberMetadata.Endpoint(text(random), random.nextInt(1 << 16))
+                                : null,
+                        new TreeMap<>(Map.of("zone", text(random))))));
+        var topic = new TopicInfo()
+                .setName(text(random))
+                .setPartitions(random.nextInt())
+                .setReplicationFactor((short) 3)
+                .setTopicConfigs(List.of(new TopicConfig().setKey(text(random)).setValue(text(random))));
+        check(StreamsGroupRecords.topology(
+                group,
+                new StreamsTopology(
+                        random.nextInt(9),
+                        new TreeMap<>(Map.of(
+                                "0",
+                                new Subtopology()
+                                        .setSubtopologyId("0")
+                                        .setSourceTopics(List.of(text(random)))
+                                        .setSourceTopicRegex(List.of(text(random)))
+                                        .setStateChangelogTopics(List.of(topic))
+                                        .setRepartitionSinkTopics(List.of(text(random)))
+                                        .setRepartitionSourceTopics(List.of(topic))
+                                        .setCopartitionGroups(List.of(new CopartitionGroup()
+                                                .setSourceTopics(List.of((short) 0))
+                                                .setSourceTopicRegex(List.of((short) 1))
+                                                .setRepartitionSourceTopics(List.of((short) 2)))))))));
+    }
+
+    private static TreeSet<TaskId> tasks(RandomGenerator random) {
+        var tasks = new TreeSet<TaskId>();
+        for (int i = random.nextInt(5); i > 0; i--) {
+            tasks.add(new TaskId(Integer.toString(random.nextInt(3)), random.nextInt(9)));
+        }
+        return tasks;
+    }
+
+    private static HeldTasks held(RandomGenerator random) {
+        var active = new TreeMap<TaskId, Integer>();
+        tasks(random).forEach(task -> active.put(task, random.nextInt(100)));
+        return new HeldTasks(active, tasks(random), tasks(random));
+    }
+
+    @Test
+    void tombstonesOfStreamsGroups() {
+        check(StreamsGroupRecords.metadataTombstone("g"));
+        check(StreamsGroupRecords.topologyTombstone("g"));
+        check(StreamsGroupRecords.memberTombstone("g", "m"));
+        check(StreamsGroupRecords.targetEpochTombstone("g"));
+        check(StreamsGroupRecords.targetTombstone("g", "m"));
+        check(StreamsGroupRecords.currentTombstone("g", "m"));
+    }
+
+    /// 9 was in the early access of share groups, which Kafka 4.1 took back.
+    @Test
+    void unknownRecordTypesAreSkipped() {
+        for (short type : new short[] {9, 18, 24, 29}) {
             assertThat(ours.decode(ByteBuffer.allocate(8).putShort(type).rewind(), ByteBuffer.allocate(8)))
                     .isNull();
         }

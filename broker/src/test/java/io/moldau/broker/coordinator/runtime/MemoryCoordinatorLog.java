@@ -119,7 +119,7 @@ public final class MemoryCoordinatorLog implements CoordinatorLog {
         batches.add(batch);
     }
 
-    synchronized void electedAt(int epoch) {
+    public synchronized void electedAt(int epoch) {
         leaderEpoch = epoch;
     }
 
@@ -152,7 +152,7 @@ public final class MemoryCoordinatorLog implements CoordinatorLog {
         reached.forEach(it -> it.callback().run());
     }
 
-    synchronized void refuseNextAppend(Errors error) {
+    public synchronized void refuseNextAppend(Errors error) {
         refusal = error;
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <S> the shard's type
 public final class ShardHarness<S extends CoordinatorShard> {
 
-    private record Pending(long sequence, int logEnd, List<Completion> completions) {}
+    private record Pending(long sequence, long firstOffset, long logEnd, List<Completion> completions) {}
 
     private record Armed(TimerEvent event, long deadlineMs) {}
 
@@ -32,7 +32,8 @@ public final class ShardHarness<S extends CoordinatorShard> {
     private S shard;
     private long nowMs = 1_000_000L;
     private long sequence = 1;
-    private int committed;
+    private long logStart;
+    private long committed;
     private boolean holding;
     private @Nullable Errors refusal;
 
@@ -53,9 +54,33 @@ public final class ShardHarness<S extends CoordinatorShard> {
         return nowMs;
     }
 
-    /// Everything written and not taken back.
+    /// Everything written and neither taken back nor deleted.
     public List<CoordinatorRecord> log() {
         return log;
+    }
+
+    public long logStart() {
+        return logStart;
+    }
+
+    /// One after the last record.
+    public long logEnd() {
+        return logStart + log.size();
+    }
+
+    /// Deletes records from the beginning of the log.
+    public void deleteBefore(long offset) {
+        if (offset > committed) {
+            throw new IllegalArgumentException("offset " + offset + " is not committed, only " + committed);
+        }
+        if (offset > logStart) {
+            log.subList(0, (int) (offset - logStart)).clear();
+            logStart = offset;
+        }
+    }
+
+    private void dropUncommitted() {
+        log.subList((int) (committed - logStart), log.size()).clear();
     }
 
     public CoordinatorRecord lastRecord() {
@@ -78,12 +103,13 @@ public final class ShardHarness<S extends CoordinatorShard> {
                 fail(result.completions(), error);
                 return;
             }
+            long firstOffset = logEnd();
             for (var record : result.records()) {
                 var bytes = reread(record);
                 log.add(bytes);
                 shard.replay(-1L, (short) -1, bytes);
             }
-            pending.addLast(new Pending(sequence, log.size(), new ArrayList<>(result.completions())));
+            pending.addLast(new Pending(sequence, firstOffset, logEnd(), new ArrayList<>(result.completions())));
             shard.timeline().writeAt(++sequence);
         } else if (!pending.isEmpty()) {
             pending.getLast().completions().addAll(result.completions());
@@ -125,6 +151,7 @@ public final class ShardHarness<S extends CoordinatorShard> {
         for (var head = pending.poll(); head != null; head = pending.poll()) {
             committed = head.logEnd();
             shard.timeline().commitUpTo(head.sequence());
+            shard.onCommitted(head.sequence(), head.firstOffset());
             complete(head.completions());
         }
     }
@@ -146,7 +173,7 @@ public final class ShardHarness<S extends CoordinatorShard> {
     public void rejectWrites(Errors error) {
         var failed = List.copyOf(pending);
         pending.clear();
-        log.subList(committed, log.size()).clear();
+        dropUncommitted();
         shard.timeline().revertTo(failed.getFirst().sequence() - 1);
         failed.forEach(batch -> fail(batch.completions(), error));
     }
@@ -193,9 +220,9 @@ public final class ShardHarness<S extends CoordinatorShard> {
                 .forEach(completion -> tellOnly(completion.onFailed(Errors.NOT_COORDINATOR, nowMs))));
         tellOnly(shard.onUnloaded(Errors.NOT_COORDINATOR));
         if (!keepUncommitted) {
-            log.subList(committed, log.size()).clear();
+            dropUncommitted();
         }
-        committed = log.size();
+        committed = logEnd();
         shard = newShard.get();
         serve();
     }
@@ -210,7 +237,10 @@ public final class ShardHarness<S extends CoordinatorShard> {
 
     private void serve() {
         shard.timeline().writeAt(Timeline.COMMITTED);
-        log.forEach(record -> shard.replay(-1L, (short) -1, record));
+        for (int i = 0; i < log.size(); i++) {
+            shard.replay(-1L, (short) -1, log.get(i));
+            shard.onCommitted(Timeline.COMMITTED, logStart + i);
+        }
         shard.timeline().writeAt(++sequence);
         run(shard.onLoaded(nowMs));
         run(first.apply(shard, nowMs));

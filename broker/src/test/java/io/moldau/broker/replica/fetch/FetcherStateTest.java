@@ -138,7 +138,9 @@ class FetcherStateTest {
     }
 
     @Test
-    void aDiskThatFailedStopsThisPartitionForGood() {
+    void aDiskThatFailedStopsThisPartitionForGoodAndAFullOneDoesNot() {
+        assertThat(AT_30.applied(new FollowerOutcome.DiskFull(), BACK_OFF, 0).phase())
+                .isEqualTo(Phase.BACKING_OFF);
         FetcherState state = AT_30.applied(new FollowerOutcome.Failed(Errors.KAFKA_STORAGE_ERROR, "disk"), BACK_OFF, 0);
         assertThat(state.phase()).isEqualTo(Phase.FAILED);
         assertThat(state.onTime(1L << 40)).isEqualTo(state);
@@ -147,9 +149,8 @@ class FetcherStateTest {
                 .isEqualTo(Phase.BACKING_OFF);
     }
 
-    /// Two logs of random histories: the rounds of asking and cutting end where the logs really part, and
-    /// cut nothing
-    /// that both have.
+    /// Two logs of random histories: the rounds of asking and cutting end where the logs really part, and cut
+    /// nothing that both have.
     @io.moldau.testing.Seeds(count = 200)
     void roundsOfCuttingFindThePlaceWhereTwoLogsPart(long seed) {
         var random = new Random(seed);

@@ -19,7 +19,9 @@ import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.ThrottledReplicas;
 import io.moldau.broker.replica.TopicSettings;
+import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.broker.request.RequestContext;
+import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
@@ -698,6 +700,16 @@ final class ReplicaCluster implements AutoCloseable {
         @Override
         public String principal() {
             return "User:ANONYMOUS";
+        }
+
+        @Override
+        public ColdReadCredit coldReads() {
+            return new ColdReadCredit();
+        }
+
+        @Override
+        public Rights rights() {
+            return Rights.ALL;
         }
 
         @Override

@@ -395,9 +395,8 @@ class ReplicationTest {
 
     // --- KIP-101, KIP-279 ---
 
-    /// A follower restarts before it has heard that its last record is committed; then the leader dies, and
-    /// comes back
-    /// as a follower. Cutting at the high watermark loses the record everywhere.
+    /// A follower restarts before it has heard that its last record is committed; then the leader dies, and comes
+    /// back as a follower. Cutting at the high watermark loses the record everywhere.
     private void restartBeforeTheWatermarkArrives() {
         cluster.lead(1, List.of(1, 2));
         cluster.pass(600);
@@ -439,9 +438,8 @@ class ReplicationTest {
         assertThat(broker(1).values()).doesNotContain("m2");
     }
 
-    /// Both lose their power. The one that had the record only in memory comes back first, leads and writes
-    /// another in
-    /// its place.
+    /// Both lose their power. The one that had the record only in memory comes back first, leads and writes another
+    /// in its place.
     private void bothRestartWithDivergingTails() {
         cluster.lead(1, List.of(1, 2));
         cluster.pass(600);
@@ -635,9 +633,8 @@ class ReplicationTest {
 
     // --- by chance ---
 
-    /// Crashes, restarts and elections at random moments; with processes that die and disks that keep what
-    /// was written,
-    /// an acknowledged record is never lost.
+    /// Crashes, restarts and elections at random moments; with processes that die and disks that keep what was
+    /// written, an acknowledged record is never lost.
     @Seeds(count = 60)
     void whatIsAcknowledgedStays(long seed) {
         run(seed, Durability.REPLICATED);

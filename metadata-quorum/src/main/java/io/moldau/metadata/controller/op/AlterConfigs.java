@@ -31,8 +31,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the overrides of resources; each resource succeeds or fails by itself. Both the incremental request and
-/// the
-/// older one, which replaces everything.
+/// the older one, which replaces everything.
 public final class AlterConfigs {
 
     /// The resource as the client named it; the type may be none of Kafka's.

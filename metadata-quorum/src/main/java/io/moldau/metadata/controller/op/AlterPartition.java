@@ -143,7 +143,8 @@ public final class AlterPartition {
             return Errors.INVALID_REQUEST;
         }
         for (IsrMember member : proposal.getNewIsrList()) {
-            if (!isEligible(image, member)) {
+            if (!isEligible(image, member)
+                    || !partition.isr().contains(member.getBrokerId()) && !hasLog(image, partition, member)) {
                 return Errors.INELIGIBLE_REPLICA;
             }
         }
@@ -156,6 +157,11 @@ public final class AlterPartition {
         return broker != null
                 && broker.isActive()
                 && (member.getBrokerEpoch() == -1 || member.getBrokerEpoch() == broker.epoch());
+    }
+
+    /// A replica in a directory that failed, or that has lost its log, comes back when it has told where it is.
+    private static boolean hasLog(MetadataImage image, PartitionRegistration partition, IsrMember member) {
+        return image.cluster().hasOnlineDirectory(member.getBrokerId(), partition.directory(member.getBrokerId()));
     }
 
     private static PartitionState error(PartitionIsr proposal, Errors error) {

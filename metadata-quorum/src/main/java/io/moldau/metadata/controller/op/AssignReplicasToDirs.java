@@ -80,6 +80,11 @@ public final class AssignReplicasToDirs {
         if (!partition.replicas().contains(broker.id())) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
+        if (directory.equals(PartitionRegistration.LOST)
+                && partition.isr().stream().noneMatch(id -> id != broker.id())) {
+            // Whatever is left of it, nobody else has all records.
+            return Errors.NOT_ENOUGH_REPLICAS;
+        }
         var change = new PartitionChange(partition, topic.id(), partitionId, image.cluster()::isActive, rules)
                 .directory(broker.id(), directory);
         if (!image.cluster().hasOnlineDirectory(broker.id(), directory)) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Map;
 
 /// What the controller does about leaders from time to time: gives leaderships back to preferred replicas that are in
-/// sync and up, and elects unclean leaders where a topic allows them and has none.
+/// sync, up and have room, and elects unclean leaders where a topic allows them and has none.
 public final class BalanceLeaders {
 
     /// Most elections at a time; the rest follow at once.
@@ -54,6 +54,7 @@ public final class BalanceLeaders {
         int preferred = partition.preferredReplica();
         return partition.leader() != preferred
                 && partition.isr().contains(preferred)
-                && image.cluster().isActive(preferred);
+                && image.cluster().isActive(preferred)
+                && image.cluster().hasRoom(preferred, partition.directory(preferred));
     }
 }

@@ -43,6 +43,7 @@ public final class Bootstrap {
                     .setValue(Integer.toString(settings.minInsyncReplicas()))
                     .build()));
         }
+        settings.logins().initialUsers().forEach(user -> records.add(MetadataRecords.of(user)));
         return records;
     }
 }

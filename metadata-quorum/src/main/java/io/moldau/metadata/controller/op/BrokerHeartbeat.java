@@ -34,6 +34,7 @@ public final class BrokerHeartbeat {
         BrokerRegistration broker = BrokerEpochs.check(image, request.getBrokerId(), request.getBrokerEpoch());
         var changed = new ArrayList<MetadataRecord>(offlineDirs(image, broker, request));
         changed.addAll(cordonedDirs(broker, request));
+        changed.addAll(fullDirs(broker, request));
         if (changed.isEmpty()) {
             return judge(image, broker, request, heartbeats);
         }
@@ -123,6 +124,18 @@ public final class BrokerHeartbeat {
                 .setBrokerEpoch(broker.epoch())
                 .setReplaceCordonedLogDirs(true)
                 .addAllCordonedLogDirs(request.getCordonedLogDirsList())
+                .build()));
+    }
+
+    private static List<MetadataRecord> fullDirs(BrokerRegistration broker, BrokerHeartbeatRequest request) {
+        if (MetadataRecords.uuids(request.getFullLogDirsList()).equals(broker.fullLogDirs())) {
+            return List.of();
+        }
+        return List.of(MetadataRecords.of(BrokerRegistrationChangeRecord.newBuilder()
+                .setBrokerId(broker.id())
+                .setBrokerEpoch(broker.epoch())
+                .setReplaceFullLogDirs(true)
+                .addAllFullLogDirs(request.getFullLogDirsList())
                 .build()));
     }
 

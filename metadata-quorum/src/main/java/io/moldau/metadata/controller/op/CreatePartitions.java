@@ -7,6 +7,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReplicaPlacer;
+import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Adds partitions to topics; each succeeds or fails by itself.
 public final class CreatePartitions {
 
+    /// From this version on clients are refused what is over their quota (KIP-599).
+    public static final int STRICT_QUOTA_VERSION = 3;
+
     private final ReplicaPlacer placer;
     private final RandomGenerator random;
 
@@ -35,6 +39,11 @@ public final class CreatePartitions {
 
     public ControllerResult<CreatePartitionsResponseData> plan(
             MetadataImage image, CreatePartitionsRequestData request) {
+        return plan(image, request, MutationQuota.UNLIMITED);
+    }
+
+    public ControllerResult<CreatePartitionsResponseData> plan(
+            MetadataImage image, CreatePartitionsRequestData request, MutationQuota quota) {
         Set<String> duplicates = Duplicates.of(request.topics(), CreatePartitionsTopic::name);
         var answered = new HashSet<String>();
         var results = new ArrayList<CreatePartitionsTopicResult>();
@@ -50,7 +59,7 @@ public final class CreatePartitions {
             }
             try {
                 var own = new ArrayList<MetadataRecord>();
-                create(image, topic, own);
+                create(image, topic, own, quota);
                 if (records.size() + own.size() > CreateTopics.MAX_PARTITIONS) {
                     throw new ApiException(
                             Errors.POLICY_VIOLATION,
@@ -63,11 +72,12 @@ public final class CreatePartitions {
             }
             results.add(result);
         }
-        var response = new CreatePartitionsResponseData().setResults(results);
+        var response = new CreatePartitionsResponseData().setResults(results).setThrottleTimeMs(quota.throttleMs());
         return request.validateOnly() ? ControllerResult.answer(response) : ControllerResult.atomic(records, response);
     }
 
-    private void create(MetadataImage image, CreatePartitionsTopic request, List<MetadataRecord> records) {
+    private void create(
+            MetadataImage image, CreatePartitionsTopic request, List<MetadataRecord> records, MutationQuota quota) {
         @Nullable TopicImage topic = image.topics().topic(request.name());
         if (topic == null) {
             throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -92,6 +102,7 @@ public final class CreatePartitions {
         @Nullable PartitionRegistration first = topic.partition(0);
         int replicationFactor = first == null ? 1 : first.replicas().size();
         List<List<Integer>> placements = placements(image, request.assignments(), added, replicationFactor);
+        quota.take(added);
         Id id = MetadataRecords.id(topic.id());
         for (int i = 0; i < added; i++) {
             int partition = existing + i;

@@ -13,6 +13,7 @@ import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReplicaPlacer;
+import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -42,6 +43,9 @@ public final class CreateTopics {
     /// The name of the metadata log where it is a topic; not to be taken.
     private static final String METADATA_TOPIC = "__cluster_metadata";
 
+    /// From this version on clients are refused what is over their quota (KIP-599).
+    public static final int STRICT_QUOTA_VERSION = 6;
+
     private final ControllerSettings settings;
     private final ReplicaPlacer placer;
     private final ConfigValidator validator;
@@ -62,6 +66,11 @@ public final class CreateTopics {
     }
 
     public ControllerResult<CreateTopicsResponseData> plan(MetadataImage image, CreateTopicsRequestData request) {
+        return plan(image, request, MutationQuota.UNLIMITED);
+    }
+
+    public ControllerResult<CreateTopicsResponseData> plan(
+            MetadataImage image, CreateTopicsRequestData request, MutationQuota quota) {
         var results = new ArrayList<CreatableTopicResult>();
         var records = new ArrayList<MetadataRecord>();
         Set<String> duplicates = Duplicates.of(request.topics(), CreatableTopic::name);
@@ -84,14 +93,14 @@ public final class CreateTopics {
                                     + " can be created at once.");
                 }
                 List<MetadataRecord> own = new ArrayList<>();
-                results.add(create(delta.current(), topic, own));
+                results.add(create(delta.current(), topic, own, quota));
                 delta.replayAll(own);
                 records.addAll(own);
             } catch (ApiException e) {
                 results.add(failure(topic, e.toApiError()));
             }
         }
-        var response = new CreateTopicsResponseData().setTopics(results);
+        var response = new CreateTopicsResponseData().setTopics(results).setThrottleTimeMs(quota.throttleMs());
         return request.validateOnly() ? ControllerResult.answer(response) : ControllerResult.atomic(records, response);
     }
 
@@ -108,7 +117,8 @@ public final class CreateTopics {
         return total;
     }
 
-    private CreatableTopicResult create(MetadataImage image, CreatableTopic topic, List<MetadataRecord> records) {
+    private CreatableTopicResult create(
+            MetadataImage image, CreatableTopic topic, List<MetadataRecord> records, MutationQuota quota) {
         checkName(image, topic.name());
         Map<String, String> overrides = overrides(topic);
         Map<Integer, PartitionRegistration> partitions = partitions(image, topic);
@@ -116,6 +126,7 @@ public final class CreateTopics {
         if (configError.isPresent()) {
             throw configError.get().exception();
         }
+        quota.take(partitions.size());
 
         Uuid id = newId(image);
         records.add(MetadataRecords.of(TopicRecord.newBuilder()

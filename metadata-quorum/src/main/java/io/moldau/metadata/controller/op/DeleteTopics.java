@@ -7,6 +7,7 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RemoveTopicRecord;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Deletes topics by name or by id; each succeeds or fails by itself.
 public final class DeleteTopics {
 
+    /// From this version on clients are refused what is over their quota (KIP-599).
+    public static final int STRICT_QUOTA_VERSION = 5;
+
     private final ControllerSettings settings;
 
     public DeleteTopics(ControllerSettings settings) {
@@ -34,6 +38,12 @@ public final class DeleteTopics {
     /// @param version older clients know no error for "deletion is off"
     public ControllerResult<DeleteTopicsResponseData> plan(
             MetadataImage image, DeleteTopicsRequestData request, short version) {
+        return plan(image, request, version, MutationQuota.UNLIMITED);
+    }
+
+    /// @param version older clients know no error for "deletion is off"
+    public ControllerResult<DeleteTopicsResponseData> plan(
+            MetadataImage image, DeleteTopicsRequestData request, short version, MutationQuota quota) {
         if (!settings.deleteTopicEnable()) {
             throw version < 3
                     ? new ApiException(Errors.INVALID_REQUEST, "This version does not support topic deletion.")
@@ -80,10 +90,11 @@ public final class DeleteTopics {
                     results.add(failure(null, id, Errors.INVALID_REQUEST, "Duplicate topic id."));
                 }
             } else {
-                results.add(delete(image, name, id, byId, records));
+                results.add(delete(image, name, id, byId, records, quota));
             }
         }
-        return ControllerResult.of(records, new DeleteTopicsResponseData().setResponses(results));
+        return ControllerResult.of(
+                records, new DeleteTopicsResponseData().setResponses(results).setThrottleTimeMs(quota.throttleMs()));
     }
 
     private static String nameOrEmpty(DeleteTopicState topic) {
@@ -100,7 +111,12 @@ public final class DeleteTopics {
     }
 
     private static DeletableTopicResult delete(
-            MetadataImage image, @Nullable String name, Uuid id, Map<Uuid, String> byId, List<MetadataRecord> records) {
+            MetadataImage image,
+            @Nullable String name,
+            Uuid id,
+            Map<Uuid, String> byId,
+            List<MetadataRecord> records,
+            MutationQuota quota) {
         @Nullable
         TopicImage topic =
                 name == null ? image.topics().topic(id) : image.topics().topic(name);
@@ -119,6 +135,11 @@ public final class DeleteTopics {
                     topic.id(),
                     Errors.INVALID_REQUEST,
                     "The provided topic name maps to an ID that was already supplied.");
+        }
+        try {
+            quota.take(topic.partitions().size());
+        } catch (ApiException e) {
+            return failure(name, topic.id(), e.error(), e.getMessage());
         }
         records.add(MetadataRecords.of(RemoveTopicRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(topic.id()))

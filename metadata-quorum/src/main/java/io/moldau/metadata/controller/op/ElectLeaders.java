@@ -107,7 +107,13 @@ public final class ElectLeaders {
                     : new ApiError(
                             Errors.PREFERRED_LEADER_NOT_AVAILABLE,
                             "The preferred leader " + partition.preferredReplica() + " of " + topic.name() + "-"
-                                    + partitionId + " is not up or not in sync.");
+                                    + partitionId
+                                    + (image.cluster()
+                                                    .hasRoom(
+                                                            partition.preferredReplica(),
+                                                            partition.directory(partition.preferredReplica()))
+                                            ? " is not up or not in sync."
+                                            : " has the partition on a full disk: make room there first."));
         }
         record.ifPresent(records::add);
         return ApiError.NONE;

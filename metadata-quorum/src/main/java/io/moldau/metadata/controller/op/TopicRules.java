@@ -1,6 +1,8 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRules;
@@ -25,10 +27,23 @@ final class TopicRules {
                         image.features().hasEligibleLeaderReplicas(),
                         settings.minInsyncReplicas(),
                         settings.uncleanLeaderElection(),
-                        image.cluster()::hasOnlineDirectory),
+                        new KnownDirectories(image.cluster())),
                 image.configs().overrides(ConfigResource.brokerDefault()));
         this.clusterFlushes =
                 flushes(image.configs().overrides(ConfigResource.brokerDefault()), settings.flushedDurability());
+    }
+
+    private record KnownDirectories(ClusterImage cluster) implements PartitionRules.Directories {
+
+        @Override
+        public boolean isOnline(int brokerId, Uuid directory) {
+            return cluster.hasOnlineDirectory(brokerId, directory);
+        }
+
+        @Override
+        public boolean hasRoom(int brokerId, Uuid directory) {
+            return cluster.hasRoom(brokerId, directory);
+        }
     }
 
     /// Whether replicas of the topic are known to have on disk what they have acknowledged.

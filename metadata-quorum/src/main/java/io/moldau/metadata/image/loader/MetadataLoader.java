@@ -13,8 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Builds a node's image from the entries and snapshots that are handed to it, and tells the publishers, one after
-/// the
-/// other in the order they were given.
+/// the other in the order they were given.
 ///
 /// All methods but the readers belong to the loader's event loop.
 public final class MetadataLoader {

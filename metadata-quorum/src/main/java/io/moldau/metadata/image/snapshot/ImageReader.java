@@ -1,6 +1,7 @@
 package io.moldau.metadata.image.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.common.InvariantViolation;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -53,6 +54,9 @@ public final class ImageReader {
             }
             var provenance = new MetadataProvenance(header.getIndex(), header.getTerm(), header.getTimestampMs());
             return new Loaded(delta.apply(provenance), header.getIndex(), header.getTerm());
+        } catch (InvariantViolation e) {
+            // A broker that got it from elsewhere asks again; it has broken nothing of its own.
+            throw new CorruptSnapshotException("a record of the snapshot does not apply: " + e.getMessage());
         } catch (EOFException e) {
             throw new CorruptSnapshotException("the snapshot ends before its footer");
         } catch (InvalidProtocolBufferException e) {

@@ -1,9 +1,13 @@
 package io.moldau.metadata.image.snapshot;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.metadata.image.AclsImage;
 import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.ScramImage;
+import io.moldau.metadata.image.SecurityImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.SnapshotFooter;
 import io.moldau.metadata.message.SnapshotHeader;
@@ -115,7 +119,20 @@ public final class ImageWriter {
                     .setNextProducerId(image.producerIds().nextProducerId())
                     .build()));
         }
+        security(image.security(), to);
+        image.quotas()
+                .quotas()
+                .forEach((entity, quotas) -> quotas.forEach(
+                        (key, value) -> to.accept(MetadataRecords.of(ClientQuotasImage.toRecord(entity, key, value)))));
         image.openTransaction().forEach(to);
+    }
+
+    private static void security(SecurityImage image, Consumer<MetadataRecord> to) {
+        image.acls().entries().forEach((id, entry) -> to.accept(MetadataRecords.of(AclsImage.toRecord(id, entry))));
+        image.scram()
+                .credentials()
+                .forEach((key, credential) -> to.accept(MetadataRecords.of(ScramImage.toRecord(key, credential))));
+        image.delegationTokens().tokens().values().forEach(token -> to.accept(MetadataRecords.of(token.toRecord())));
     }
 
     private void add(MetadataRecord record) {

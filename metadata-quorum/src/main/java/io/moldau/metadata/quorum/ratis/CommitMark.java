@@ -1,10 +1,10 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A small file beside the log that says how far the log was known to be committed a moment ago.
@@ -13,31 +13,48 @@ import org.jspecify.annotations.Nullable;
 /// silently through committed entries after a flipped bit; this mark is what finds that out.
 final class CommitMark {
 
-    record Mark(int term, long index) {}
+    /// @param index of the last entry that was applied
+    /// @param end of the last entry there was, where the process ended in order; else -1
+    /// @param machineRun stands for the time between two starts of the machine; 0 if that is not known
+    record Mark(int term, long index, long end, long machineRun) {
 
-    private static final int SIZE = 4 + 8 + 4;
+        Mark(int term, long index) {
+            this(term, index, -1, 0);
+        }
+    }
 
-    private final Path file;
+    private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    private final SealedFile file;
     private @Nullable Mark written;
 
-    CommitMark(Path file) {
-        this.file = file;
+    CommitMark(Path path, Uuid owner) {
+        this.file = new SealedFile(path, owner);
+    }
+
+    /// To look at the mark of any voter.
+    CommitMark(Path path) {
+        this.file = new SealedFile(path, null);
+    }
+
+    /// What stands for the machine's run now.
+    static long machineRun() {
+        try {
+            String id = Files.readString(LINUX_BOOT_ID).strip();
+            return id.hashCode() * 31L + id.length();
+        } catch (IOException e) {
+            // Not Linux: as if the machine had failed each time.
+            return 0;
+        }
     }
 
     /// The stored mark, or null if there is none or it is damaged, in which case it guards nothing.
     @Nullable
     Mark read() throws IOException {
-        if (!Files.exists(file)) {
-            return null;
-        }
-        byte[] bytes = Files.readAllBytes(file);
-        if (bytes.length != SIZE) {
-            return null;
-        }
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        int term = buffer.getInt();
-        long index = buffer.getLong();
-        return buffer.getInt() == crc(bytes) ? new Mark(term, index) : null;
+        ByteBuffer content = file.read();
+        return content == null
+                ? null
+                : new Mark(content.getInt(), content.getLong(), content.getLong(), content.getLong());
     }
 
     /// Stores the mark durably unless it is stored already.
@@ -45,15 +62,12 @@ final class CommitMark {
         if (mark.equals(written)) {
             return;
         }
-        ByteBuffer buffer = ByteBuffer.allocate(SIZE).putInt(mark.term()).putLong(mark.index());
-        buffer.putInt(crc(buffer.array())).flip();
-        DurableFiles.replace(file, buffer);
+        file.replace(ByteBuffer.allocate(4 + 8 + 8 + 8)
+                .putInt(mark.term())
+                .putLong(mark.index())
+                .putLong(mark.end())
+                .putLong(mark.machineRun())
+                .array());
         written = mark;
-    }
-
-    private static int crc(byte[] bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes, 0, SIZE - 4);
-        return (int) crc.getValue();
     }
 }

@@ -33,9 +33,20 @@ final class DurableFiles {
         syncDirectory(Objects.requireNonNull(to.toAbsolutePath().getParent()));
     }
 
+    /// Of a file that somebody else has written.
+    static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be forced to the disk: " + e.getMessage(), e);
+        }
+    }
+
     static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
+        } catch (IOException e) {
+            throw new IOException(directory + " cannot be forced to the disk: " + e.getMessage(), e);
         }
     }
 }

@@ -37,10 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /// Changes who the voters are, on the leader.
 ///
-/// One change at a time, and one voter in each: Ratis brings the new one up to date first and counts it only then. (It
-/// can also make a listener of it before; such a voter never runs in Ratis 3.3, so that is not done.) A removal names
-/// the
-/// voters it was thought of for, so that it does not come on top of a change that somebody else made.
+/// One change at a time, and one voter in each: Ratis brings the new one up to date first and counts it only then.
+/// (It can also make a listener of it before; such a voter never runs in Ratis 3.3, so that is not done.) A removal
+/// names the voters it was thought of for, so that it does not come on top of a change that somebody else made.
 final class Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.DurableDirectories;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -9,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Properties;
+import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// The directory of a voter and the file that says whose it is.
@@ -19,10 +22,15 @@ import org.jspecify.annotations.Nullable;
 ///     quorum.properties   cluster id, node id, directory id, whether the log was ever opened here, whether it is a
 /// voter's
 ///     commit.mark         see CommitMark
+///     vote.mark           see VoteMark
+///     voters.mark         see RaftFiles
 ///     raft/               Ratis' own; it must hold nothing else
 public final class QuorumDirectory {
 
     private static final String VERSION = "1";
+    private static final String CHECKSUM = "checksum=";
+    private static final Set<String> KEYS =
+            Set.of("version", "cluster.id", "node.id", "directory.id", "opened", "voter", "checksum");
 
     private final Path path;
     private final Uuid clusterId;
@@ -53,9 +61,10 @@ public final class QuorumDirectory {
     public static QuorumDirectory open(
             Path path, int nodeId, @Nullable Uuid clusterId, @Nullable Uuid directoryId, RandomGenerator random)
             throws IOException {
-        Files.createDirectories(path);
+        DurableDirectories.create(path);
         Path file = path.resolve("quorum.properties");
         if (!Files.exists(file)) {
+            refuseOrphanedLog(path);
             var directory = new QuorumDirectory(
                     path,
                     clusterId == null ? Uuid.random(random) : clusterId,
@@ -66,8 +75,7 @@ public final class QuorumDirectory {
             directory.store();
             return directory;
         }
-        var properties = new Properties();
-        properties.load(new StringReader(Files.readString(file)));
+        Properties properties = read(file);
         if (!VERSION.equals(properties.getProperty("version"))) {
             throw new IOException(file + " has version " + properties.getProperty("version") + ", this release reads "
                     + VERSION + ": it was written by a newer release, run that one");
@@ -96,6 +104,45 @@ public final class QuorumDirectory {
                     + " to start as a new voter without its old promises");
         }
         return directory;
+    }
+
+    /// Without the file nobody knows whose log it is, and a new identity would begin other metadata.
+    private static void refuseOrphanedLog(Path path) throws IOException {
+        Path raft = path.resolve("raft");
+        if (!Files.isDirectory(raft)) {
+            return;
+        }
+        try (Stream<Path> groups = Files.list(raft)) {
+            for (Path group : groups.toList()) {
+                if (Files.exists(group.resolve("current").resolve("raft-meta"))) {
+                    throw new IOException(path.resolve("quorum.properties")
+                            + " is missing, but there is a metadata log in " + group + ". "
+                            + remedy(path.resolve("quorum.properties")));
+                }
+            }
+        }
+    }
+
+    private static Properties read(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        int end = text.lastIndexOf(CHECKSUM);
+        boolean sound = end < 0 || text.substring(end).equals(checksum(text.substring(0, end)));
+        var properties = new Properties();
+        try {
+            properties.load(new StringReader(text));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is damaged: " + e.getMessage() + ". " + remedy(file), e);
+        }
+        if (!sound || properties.isEmpty() || !KEYS.containsAll(properties.stringPropertyNames())) {
+            throw new IOException(file + " is damaged. " + remedy(file));
+        }
+        return properties;
+    }
+
+    private static String checksum(String text) {
+        var crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return CHECKSUM + Long.toHexString(crc.getValue()) + "\n";
     }
 
     /// A process that ended while Ratis made the directory leaves one that Ratis does not take any more. Without the
@@ -143,7 +190,9 @@ public final class QuorumDirectory {
     private synchronized void store() throws IOException {
         String text = "version=" + VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\ndirectory.id="
                 + directoryId + "\nopened=" + opened + "\nvoter=" + voter + "\n";
-        DurableFiles.replace(path.resolve("quorum.properties"), ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+        DurableFiles.replace(
+                path.resolve("quorum.properties"),
+                ByteBuffer.wrap((text + checksum(text)).getBytes(StandardCharsets.UTF_8)));
     }
 
     public Path path() {
@@ -167,15 +216,36 @@ public final class QuorumDirectory {
         return path.resolve("raft");
     }
 
-    Path commitMark() {
-        return path.resolve("commit.mark");
+    /// The cluster whose metadata log is in the directory; null if there is none. Changes nothing.
+    ///
+    /// @throws IOException if the file that says so is damaged, or is missing beside a log
+    public static @Nullable Uuid clusterIdOf(Path path) throws IOException {
+        Path file = path.resolve("quorum.properties");
+        if (!Files.exists(file)) {
+            refuseOrphanedLog(path);
+            return null;
+        }
+        return Uuid.fromString(required(read(file), "cluster.id", file));
+    }
+
+    CommitMark commitMark() {
+        return new CommitMark(path.resolve("commit.mark"), directoryId);
+    }
+
+    VoteMark voteMark() {
+        return new VoteMark(path.resolve("vote.mark"), directoryId);
     }
 
     UUID groupId() {
         return new UUID(clusterId.mostSignificantBits(), clusterId.leastSignificantBits());
     }
 
-    private Path groupDirectory() {
+    Path groupDirectory() {
         return raftDirectory().resolve(groupId().toString());
+    }
+
+    private static String remedy(Path file) {
+        return "Restore the file, or, while the other voters are up and have all metadata, move " + file.getParent()
+                + " away and start this node again: it gets everything from them";
     }
 }

@@ -53,13 +53,17 @@ final class RatisProperties {
         set.put(
                 "raft.server.removed.groups.dir",
                 config.directory().resolve("removed").toString());
-        set.put("raft.server.storage.free-space.min", "64MB");
+        // It would keep a node from starting again on a disk that ran full, where topics are to be deleted.
+        set.put("raft.server.storage.free-space.min", "0");
         set.put("raft.server.log.corruption.policy", "WARN_AND_RETURN"); // with CommitMark as its guard
 
         // Starts a thread for each entry on machines with few cores.
         set.put("raft.server.log.append-entries.compose.enabled", "false");
         // Would append a second entry after each commit.
         set.put("raft.server.log.log-metadata.enabled", "false");
+        // The entries of a segment that is closed count as forced, whether they were or not: so none may wait for
+        // others to be forced with.
+        set.put("raft.server.log.force.sync.num", "1");
         set.put("raft.server.log.segment.size.max", "16MB");
         set.put("raft.server.log.segment.cache.num.max", "2");
         set.put("raft.server.log.segment.cache.size.max", "32MB");

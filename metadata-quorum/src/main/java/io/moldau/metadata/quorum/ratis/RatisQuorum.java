@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.FullDisk;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.ControllerRegistration;
@@ -40,6 +41,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -67,9 +69,8 @@ import org.slf4j.LoggerFactory;
 
 /// The metadata quorum on Apache Ratis: one Raft group, one division of it in this process.
 ///
-/// Owns a maintenance thread that once a second stores the commit mark, looks whether a snapshot is due and
-/// whether the
-/// division is still alive (Ratis closes it silently in several cases while the server claims to run).
+/// Owns a maintenance thread that once a second stores the commit mark, looks whether a snapshot is due and whether
+/// the division is still alive (Ratis closes it silently in several cases while the server claims to run).
 public final class RatisQuorum implements MetadataQuorum {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
@@ -98,8 +99,10 @@ public final class RatisQuorum implements MetadataQuorum {
     private final QuorumMetrics metrics;
     private final FaultHandler faults;
     private final AppliedMetadata applied = new AppliedMetadata();
-    private final RatisSnapshots snapshots = new RatisSnapshots();
+    private final RaftNames names;
+    private final RatisSnapshots snapshots;
     private final CommitMark commitMark;
+    private final RaftFiles files;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final RaftGroupId groupId;
@@ -108,6 +111,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final ScheduledExecutorService watching;
     private final LeaderWatch leaderWatch;
     private final ThreadGroup threads;
+    private final long machineRun = CommitMark.machineRun();
     private volatile @Nullable RaftServer server;
     /// The server once it has started: a message that comes before would find it half open, and can spoil its start.
     private volatile @Nullable RaftServer serving;
@@ -118,6 +122,9 @@ public final class RatisQuorum implements MetadataQuorum {
     private volatile @Nullable QuorumListener listener;
     /// What other controllers said, while this one is no voter.
     private volatile QuorumState observed = new QuorumState(-1, 0, false, List.of());
+
+    /// The log had all that was committed: the mark may follow it. One that had not must be refused again.
+    private volatile boolean whole;
 
     private volatile boolean closing;
     /// When the batch in flight was appended, 0 if none is.
@@ -131,6 +138,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private long snapshotAppliedBytes;
     private long snapshotNanos;
     private long snapshotIndex = -1;
+    private boolean markLagsBehind;
 
     public RatisQuorum(
             RatisQuorumConfig config,
@@ -141,11 +149,22 @@ public final class RatisQuorum implements MetadataQuorum {
             FaultHandler faults) {
         this.config = config;
         this.directory = directory;
-        this.transport = transport;
+        this.commitMark = directory.commitMark();
+        var voteMark = directory.voteMark();
+        this.files = new RaftFiles(
+                directory.path(),
+                directory.groupDirectory(),
+                directory.clusterId(),
+                directory.directoryId(),
+                commitMark,
+                voteMark);
+        var sealing = new VoteSealing(transport, voteMark);
+        this.transport = sealing;
         this.time = time;
         this.metrics = metrics;
         this.faults = faults;
-        this.commitMark = new CommitMark(directory.commitMark());
+        this.names = new RaftNames(directory.raftDirectory(), directory.groupDirectory());
+        this.snapshots = new RatisSnapshots(names);
         this.groupId = RaftGroupId.valueOf(directory.groupId());
         this.selfId = RaftPeerId.valueOf(config.self().key());
         String name = "metadata-quorum-" + config.self().nodeId();
@@ -160,7 +179,8 @@ public final class RatisQuorum implements MetadataQuorum {
                         RaftMessage.LEADER_GONE,
                         (kind, request) -> leaderWatch.onLeaderGone(request),
                         RaftMessage.PREPARE_TO_JOIN,
-                        (kind, request) -> prepareToJoin(request)));
+                        (kind, request) -> prepareToJoin(request)),
+                sealing::answering);
         this.threads = new ThreadGroup("metadata-quorum-" + config.self().nodeId());
         this.maintenance = scheduler(name + "-maintenance");
         this.membership = new Membership(
@@ -219,13 +239,14 @@ public final class RatisQuorum implements MetadataQuorum {
         var machine = new RatisStateMachine(
                 applied,
                 snapshots,
+                names,
                 toTell,
                 metrics,
                 faults,
                 this::leaderless,
                 this::leaderChanged,
                 () -> inMaintenance(this::divisionClosed),
-                () -> inMaintenance(this::votersChanged));
+                this::votersNoted);
         stateMachine = machine;
         try {
             inOwnThreadGroup(() -> startServer(machine));
@@ -244,6 +265,8 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private void startServer(RatisStateMachine machine) throws IOException {
+        names.settle();
+        snapshots.found(files.check());
         RaftServer started = RaftServer.newBuilder()
                 .setServerId(selfId)
                 .setGroup(RaftGroup.valueOf(
@@ -261,8 +284,10 @@ public final class RatisQuorum implements MetadataQuorum {
         machine.division(own);
         started.start();
         serving = started;
+        names.made();
         directory.markOpened();
         checkNothingCommittedIsLost(own);
+        whole = true;
         if (!config.voters().isEmpty()) {
             directory.markVoter(true);
         }
@@ -528,6 +553,16 @@ public final class RatisQuorum implements MetadataQuorum {
         return answer;
     }
 
+    /// On the applying thread.
+    private void votersNoted(long term, long index, RaftConfigurationProto voters) {
+        try {
+            files.sealVoters(term, index, voters);
+        } catch (IOException e) {
+            faults.handle("remembering who votes", e);
+        }
+        inMaintenance(this::votersChanged);
+    }
+
     /// On the maintenance thread.
     private void votersChanged() {
         RaftServer.Division own = division;
@@ -698,9 +733,20 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         try {
             markCommitted();
+            markLagsBehind = false;
         } catch (IOException e) {
-            faults.handle("storing the commit mark of the metadata log", e);
-            return;
+            if (!FullDisk.isCauseOf(e)) {
+                faults.handle("storing the commit mark of the metadata log", e);
+                return;
+            }
+            // The mark that is there is true as well; it guards less, and that is no reason to end.
+            if (!markLagsBehind) {
+                markLagsBehind = true;
+                LOG.warn(
+                        "the disk of the metadata is full: make room in {}; when its log cannot grow any more, this"
+                                + " process ends",
+                        directory.path());
+            }
         }
         long index = applied.position().index();
         if (index > machine.getLastAppliedTermIndex().getIndex()) {
@@ -726,12 +772,19 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private void markCommitted() throws IOException {
-        // Not what was fetched from others: this log's own word.
+        CommitMark.Mark committed = committed();
+        if (committed != null) {
+            commitMark.write(committed);
+        }
+    }
+
+    /// Not what was fetched from others: this log's own word.
+    private CommitMark.@Nullable Mark committed() {
         RatisStateMachine machine = stateMachine;
         @Nullable TermIndex last = machine == null ? null : machine.getLastAppliedTermIndex();
-        if (last != null && last.getIndex() >= 0) {
-            commitMark.write(new CommitMark.Mark((int) last.getTerm(), last.getIndex()));
-        }
+        return last == null || last.getIndex() < 0
+                ? null
+                : new CommitMark.Mark((int) last.getTerm(), last.getIndex(), -1, machineRun);
     }
 
     /// Ratis' connections back off while a peer is away, and then even vote requests fail at once: without a reset a
@@ -906,15 +959,17 @@ public final class RatisQuorum implements MetadataQuorum {
             closeServer(current);
         }
         try {
-            markCommitted();
+            CommitMark.Mark committed = committed();
+            if (current != null && whole && committed != null) {
+                files.seal(committed);
+            }
         } catch (IOException e) {
             LOG.warn("the commit mark of the metadata log could not be stored", e);
         }
     }
 
     /// Closes the server, and spares it the second in which Ratis' log writer sleeps on its empty queue before it
-    /// looks
-    /// whether it should end. Interrupting is safe only then: a thread that is writing would lose its file.
+    /// looks whether it should end. Interrupting is safe only then: a thread that is writing would lose its file.
     private void closeServer(RaftServer current) {
         var closer = new Thread(
                 () -> {

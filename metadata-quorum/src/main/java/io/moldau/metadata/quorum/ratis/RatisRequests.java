@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -32,12 +33,19 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
 
     private final Supplier<@Nullable RaftServer> server;
     private final Map<RaftMessage, RaftRequests> own;
+    private final Votes votes;
     private final ExecutorService messages;
     private final ExecutorService entries;
     private final ExecutorService snapshots;
 
+    /// Told of an answer to a candidate before it leaves.
+    interface Votes {
+        void answering(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException;
+    }
+
     /// @param own kinds of messages that are not Ratis', with who handles them
-    RatisRequests(String name, Supplier<@Nullable RaftServer> server, Map<RaftMessage, RaftRequests> own) {
+    RatisRequests(String name, Supplier<@Nullable RaftServer> server, Map<RaftMessage, RaftRequests> own, Votes votes) {
+        this.votes = votes;
         this.server = server;
         this.own = own;
         this.messages = pool(name + "-messages", THREADS, WAITING);
@@ -87,8 +95,7 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         return CompletableFuture.completedFuture(RaftBytes.error(new IOException(why)));
     }
 
-    private static void answer(
-            RaftServer server, RaftMessage kind, ByteBuffer request, CompletableFuture<ByteBuffer> answer) {
+    private void answer(RaftServer server, RaftMessage kind, ByteBuffer request, CompletableFuture<ByteBuffer> answer) {
         try {
             ask(server, kind, request)
                     .whenComplete(
@@ -98,14 +105,20 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         }
     }
 
-    private static CompletableFuture<ByteBuffer> ask(RaftServer server, RaftMessage kind, ByteBuffer request)
+    private ByteBuffer vote(RaftServer server, ByteBuffer bytes) throws IOException {
+        RequestVoteRequestProto request = RaftBytes.parse(RequestVoteRequestProto.parser(), bytes);
+        RequestVoteReplyProto answer = server.requestVote(request);
+        votes.answering(request, answer);
+        return RaftBytes.answer(answer);
+    }
+
+    private CompletableFuture<ByteBuffer> ask(RaftServer server, RaftMessage kind, ByteBuffer request)
             throws IOException {
         return switch (kind) {
             case APPEND, HEARTBEAT ->
                 server.appendEntriesAsync(RaftBytes.parse(AppendEntriesRequestProto.parser(), request))
                         .thenApply(RaftBytes::answer);
-            case VOTE ->
-                now(RaftBytes.answer(server.requestVote(RaftBytes.parse(RequestVoteRequestProto.parser(), request))));
+            case VOTE -> now(vote(server, request));
             case SNAPSHOT ->
                 now(RaftBytes.answer(
                         server.installSnapshot(RaftBytes.parse(InstallSnapshotRequestProto.parser(), request))));

@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
 /// The snapshot files of one group.
 ///
 /// Ratis asks for a snapshot on its applying thread, where writing one would stop every commit. So a snapshot is
-/// first
-/// written by another thread under a temporary name ([#prepare]), and then only renamed when Ratis asks
+/// first written by another thread under a temporary name ([#prepare]), and then only renamed when Ratis asks
 /// ([#register]).
 final class RatisSnapshots implements SnapshotSource {
 
@@ -38,12 +37,23 @@ final class RatisSnapshots implements SnapshotSource {
     private static final String PREPARED_PREFIX = "prepared.";
     private static final String TRANSFER_PREFIX = "snapshot-";
 
+    private final RaftNames names;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private volatile @Nullable Path directory;
     private volatile @Nullable Path transfers;
     private volatile @Nullable Prepared prepared;
+    private volatile ImageReader.@Nullable Loaded known;
 
     private record Prepared(Path file, MD5Hash digest, long index, int term) {}
+
+    RatisSnapshots(RaftNames names) {
+        this.names = names;
+    }
+
+    /// What was found in the newest snapshot when the files were looked at, so that it need not be read again.
+    void found(ImageReader.@Nullable Loaded newest) {
+        known = newest;
+    }
 
     SimpleStateMachineStorage storage() {
         return storage;
@@ -75,8 +85,17 @@ final class RatisSnapshots implements SnapshotSource {
         }
     }
 
+    /// Before Ratis puts a snapshot it received into the place of the ones that are there.
+    void received() throws IOException {
+        Path path = transfers;
+        if (path != null) {
+            names.forceReceived(path);
+        }
+    }
+
     /// Looks for a snapshot that Ratis installed.
-    void reload() {
+    void reload() throws IOException {
+        names.syncSnapshots();
         storage.loadLatestSnapshot();
         try {
             deleteTransfers();
@@ -93,6 +112,12 @@ final class RatisSnapshots implements SnapshotSource {
             return null;
         }
         Path file = latest.getFile().getPath();
+        ImageReader.Loaded read = known;
+        known = null;
+        if (read != null && read.index() == latest.getIndex()) {
+            LOG.info("loaded metadata snapshot: offset={} epoch={}", read.index(), read.term());
+            return read;
+        }
         try (var in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             ImageReader.Loaded loaded = ImageReader.read(in);
             LOG.info("loaded metadata snapshot: offset={} epoch={}", loaded.index(), loaded.term());
@@ -125,8 +150,10 @@ final class RatisSnapshots implements SnapshotSource {
             ready = write(position);
         }
         Path file = storage.getSnapshotFile(ready.term(), ready.index()).toPath();
-        DurableFiles.rename(ready.file(), file);
+        // The digest first: Ratis passes over a snapshot without one, and purges its log for it all the same. And on a
+        // full disk the snapshot is there whole, or not at all.
         MD5FileUtil.saveMD5File(file.toFile(), ready.digest());
+        DurableFiles.rename(ready.file(), file);
         storage.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file, ready.digest()), ready.term(), ready.index()));
         return ready.index();
@@ -144,6 +171,10 @@ final class RatisSnapshots implements SnapshotSource {
             ImageWriter.write(position.image(), position.index(), position.term(), out);
             out.flush();
             channel.force(true);
+        } catch (IOException e) {
+            // On a full disk, half a snapshot takes the room that others need.
+            Files.deleteIfExists(file);
+            throw e;
         }
         return new Prepared(file, MD5FileUtil.computeMd5ForFile(file.toFile()), position.index(), position.term());
     }

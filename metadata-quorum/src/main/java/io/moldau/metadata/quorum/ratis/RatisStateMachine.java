@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.FaultHandler;
+import io.moldau.common.FullDisk;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.QuorumListener;
@@ -8,6 +9,7 @@ import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,8 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Where Ratis meets our metadata: fences batches, applies committed ones, loads and registers snapshots, and
-/// passes on
-/// what happens to leadership.
+/// passes on what happens to leadership.
 ///
 /// Ratis calls it on many threads, some of them inside its own locks. Only the applying thread touches
 /// [AppliedMetadata]; everything else reads volatiles and enqueues.
@@ -41,8 +42,14 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
+    /// Told when Ratis has noted who votes; may write that down, and must do nothing else that waits.
+    interface VotersListener {
+        void changed(long term, long index, RaftConfigurationProto voters);
+    }
+
     private final AppliedMetadata applied;
     private final RatisSnapshots snapshots;
+    private final RaftNames names;
     private final QuorumListener listener;
     private final QuorumMetrics metrics;
     private final FaultHandler faults;
@@ -53,7 +60,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /// The same when Ratis closed the division by itself, and when the voters changed.
     private final Runnable onClosed;
 
-    private final Runnable onVotersChanged;
+    private final VotersListener onVotersChanged;
     private final AtomicLong appliedBytes = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean closing;
@@ -61,15 +68,17 @@ final class RatisStateMachine extends BaseStateMachine {
     RatisStateMachine(
             AppliedMetadata applied,
             RatisSnapshots snapshots,
+            RaftNames names,
             QuorumListener listener,
             QuorumMetrics metrics,
             FaultHandler faults,
             Runnable onLeaderless,
             Runnable onLeaderChanged,
             Runnable onClosed,
-            Runnable onVotersChanged) {
+            VotersListener onVotersChanged) {
         this.applied = applied;
         this.snapshots = snapshots;
+        this.names = names;
         this.listener = listener;
         this.metrics = metrics;
         this.faults = faults;
@@ -110,6 +119,12 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void pause() {
+        try {
+            snapshots.received();
+        } catch (IOException e) {
+            // The leader begins the transfer anew.
+            throw new UncheckedIOException("a metadata snapshot that was received cannot be kept", e);
+        }
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSING);
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSED);
     }
@@ -154,6 +169,17 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /// Ratis' log writer asks for this before it forces entries.
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        try {
+            names.syncNames();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
     // ---- The write path.
 
     /// Refuses what will surely be refused. Here that is free, while a refusal by [#preAppendTransaction] costs Ratis
@@ -177,8 +203,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /// The fence. Ratis holds its server's monitor and the log's write lock here, and the term changes only under
-    /// that
-    /// monitor: a batch whose epoch is the term now gets into the log in that term or not at all.
+    /// that monitor: a batch whose epoch is the term now gets into the log in that term or not at all.
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws StateMachineException {
         long term = currentTerm();
@@ -249,7 +274,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto newRaftConfiguration) {
-        onVotersChanged.run();
+        onVotersChanged.changed(term, index, newRaftConfiguration);
     }
 
     @Override
@@ -285,6 +310,11 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
         faults.handle(
                 "writing the metadata log",
-                new IOException("the metadata log can no longer be written; check the disk, then restart", cause));
+                new IOException(
+                        FullDisk.isCauseOf(cause)
+                                ? "the disk of the metadata log is full; make room there, then start this node again:"
+                                        + " nothing that was acknowledged is lost"
+                                : "the metadata log can no longer be written; check the disk, then restart",
+                        cause));
     }
 }

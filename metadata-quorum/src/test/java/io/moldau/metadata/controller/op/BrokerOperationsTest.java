@@ -341,6 +341,7 @@ class BrokerOperationsTest {
                 false,
                 List.of(new Uuid(60, 0), new Uuid(61, 0)),
                 List.of(),
+                List.of(),
                 one.features());
         return TestImages.apply(
                 withPartition(TestImages.withBrokers(2), 0, List.of(0, 1), 0, 1),
@@ -370,6 +371,59 @@ class BrokerOperationsTest {
                 .partitions()
                 .getFirst()
                 .errorCode());
+    }
+
+    @Test
+    void aReplicaThatLostItsLogIsNotCountedOnUnlessItIsTheLast() {
+        MetadataImage[] image = {withTwoDirectories()};
+        assertThat(assign(image, assignment(PartitionRegistration.LOST, TOPIC, 0)))
+                .isEqualTo(Errors.NONE);
+        PartitionRegistration after = partition(image[0]);
+        assertThat(after.leader()).isEqualTo(1);
+        assertThat(after.isr()).containsExactly(1);
+        assertThat(after.elr()).isEmpty();
+        // As long as it has not told where its new log is nobody takes it back.
+        assertThat(join(image, 0)).isEqualTo(Errors.INELIGIBLE_REPLICA);
+        assertThat(assign(image, assignment(new Uuid(60, 0), TOPIC, 0))).isEqualTo(Errors.NONE);
+        assertThat(partition(image[0]).isr()).containsExactly(1);
+        assertThat(join(image, 0)).isEqualTo(Errors.NONE);
+        assertThat(partition(image[0]).isr()).containsExactlyInAnyOrder(0, 1);
+
+        MetadataImage[] alone = {withPartition(TestImages.withBrokers(2), 0, List.of(0), 0, 1)};
+        assertThat(assign(alone, assignment(PartitionRegistration.LOST, TOPIC, 0)))
+                .isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(partition(alone[0]).leader()).isZero();
+        assertThat(partition(alone[0]).isr()).containsExactly(0);
+    }
+
+    /// Broker 1 leads and proposes another one for the ISR.
+    private static Errors join(MetadataImage[] image, int brokerId) {
+        PartitionRegistration now = partition(image[0]);
+        var result = new AlterPartition(SETTINGS)
+                .plan(
+                        image[0],
+                        AlterPartitionRequest.newBuilder()
+                                .setBrokerId(1)
+                                .setBrokerEpoch(broker(image[0], 1).epoch())
+                                .addTopics(AlterPartitionRequest.TopicIsr.newBuilder()
+                                        .setTopicId(MetadataRecords.id(TOPIC))
+                                        .addPartitions(AlterPartitionRequest.PartitionIsr.newBuilder()
+                                                .setPartitionId(0)
+                                                .setLeaderEpoch(now.leaderEpoch())
+                                                .setPartitionEpoch(now.partitionEpoch())
+                                                .addNewIsr(member(image[0], 1))
+                                                .addNewIsr(member(image[0], brokerId))))
+                                .build());
+        image[0] = TestImages.apply(image[0], result.records());
+        return Errors.forCode(
+                (short) result.response().getTopics(0).getPartitions(0).getErrorCode());
+    }
+
+    private static AlterPartitionRequest.IsrMember member(MetadataImage image, int brokerId) {
+        return AlterPartitionRequest.IsrMember.newBuilder()
+                .setBrokerId(brokerId)
+                .setBrokerEpoch(broker(image, brokerId).epoch())
+                .build();
     }
 
     @Test

@@ -388,7 +388,8 @@ class EligibleLeadersTest {
                 0,
                 SETTINGS.balance(),
                 null,
-                Map.of(FeaturesImage.ELIGIBLE_LEADER_REPLICAS, (short) 1));
+                Map.of(FeaturesImage.ELIGIBLE_LEADER_REPLICAS, (short) 1),
+                ControllerSettings.MutationWindow.DEFAULTS);
         List<MetadataRecord> records = Bootstrap.records(TestImages.CLUSTER, settings, new SplittableRandom(1));
         assertThat(records)
                 .contains(MetadataRecords.of(ConfigRecord.newBuilder()

@@ -164,6 +164,7 @@ class FeatureOperationsTest {
                 false,
                 broker.logDirs(),
                 List.of(),
+                List.of(),
                 Map.of());
         MetadataImage withOldBroker = TestImages.apply(cluster(), List.of(MetadataRecords.of(oldBroker.toRecord())));
         assertRefused(withOldBroker, update(ELR, 1, UPGRADE), "Broker 7 does not support this feature");

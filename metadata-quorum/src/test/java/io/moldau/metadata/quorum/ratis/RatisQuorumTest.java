@@ -247,6 +247,29 @@ class RatisQuorumTest {
         assertThat(faults.faults()).isEmpty();
     }
 
+    /// Ratis moves the snapshots that are there away before it puts one it received into their place.
+    @Test
+    void anExchangeOfSnapshotsThatWasCutShortIsUndone() throws Exception {
+        Member member = startNew(root, Map.of());
+        member.append(member.awaitReady(), config("a", "1"));
+        long index = member.quorum.takeSnapshot().get(WAIT_SECONDS, TimeUnit.SECONDS);
+        stop(member);
+        Path snapshots;
+        try (var folders = Files.list(root.resolve("raft"))) {
+            snapshots =
+                    folders.filter(Files::isDirectory).findFirst().orElseThrow().resolve("sm");
+        }
+        Files.move(snapshots, snapshots.resolveSibling("sm.tmp20260102_030405.678"));
+
+        member = start(root, Map.of());
+        member.awaitReady();
+        assertThat(config(member.image(), "a")).isEqualTo("1");
+        var latest = member.quorum.snapshots().latest();
+        assertThat(latest).isNotNull();
+        assertThat(latest.index()).isEqualTo(index);
+        assertThat(faults.faults()).isEmpty();
+    }
+
     private static void awaitPurged(Member member) throws Exception {
         long deadline = TIME.nanoseconds() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
         while (member.quorum.readLog(1, 1000) != null) {
@@ -440,10 +463,12 @@ class RatisQuorumTest {
         // The mark is written once a second and at the end; the entry after it is what a crash may tear.
         Path crashed = root.resolve("crashed");
         stop(member);
+        byte[] mark = Files.readAllBytes(live.resolve("commit.mark"));
         Member again = start(live);
         int next = again.awaitReady();
         again.append(next, config("torn", "value"));
         copy(live, crashed);
+        Files.write(crashed.resolve("commit.mark"), mark);
         stop(again);
 
         Path log = openSegment(crashed);

@@ -24,20 +24,22 @@ public final class ReplicaFiles {
 
     private ReplicaFiles() {}
 
-    /// @param folders the data folder of each broker
+    /// @param folders the log directories of each broker
     /// @param highWatermarks by partition
     /// @return a line for each difference
     public static List<String> compare(
-            String topic, Map<Integer, Path> folders, Map<Integer, Long> highWatermarks, int replicas)
+            String topic, Map<Integer, List<Path>> folders, Map<Integer, Long> highWatermarks, int replicas)
             throws IOException {
         var differences = new ArrayList<String>();
         for (var partition : new TreeMap<>(highWatermarks).entrySet()) {
             var name = topic + "-" + partition.getKey();
             var copies = new TreeMap<Integer, byte[]>();
             for (var folder : folders.entrySet()) {
-                var directory = folder.getValue().resolve(name);
-                if (Files.isDirectory(directory)) {
-                    copies.put(folder.getKey(), below(partition.getValue(), directory));
+                for (var logDir : folder.getValue()) {
+                    var directory = logDir.resolve(name);
+                    if (Files.isDirectory(directory)) {
+                        copies.put(folder.getKey(), below(partition.getValue(), directory));
+                    }
                 }
             }
             if (copies.size() != replicas) {

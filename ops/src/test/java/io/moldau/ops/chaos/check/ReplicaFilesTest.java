@@ -51,7 +51,10 @@ class ReplicaFilesTest {
 
     private List<String> compare(long highWatermark) throws Exception {
         return ReplicaFiles.compare(
-                "t", Map.of(1, folder.resolve("1"), 2, folder.resolve("2")), Map.of(0, highWatermark), 2);
+                "t",
+                Map.of(1, List.of(folder.resolve("1")), 2, List.of(folder.resolve("2"))),
+                Map.of(0, highWatermark),
+                2);
     }
 
     private void write(int node, long base, byte[] content) throws Exception {

@@ -30,6 +30,9 @@ public final class ClusterPlan {
     private String heap;
     private boolean dynamicQuorum;
     private int directories = 1;
+    private IntFunction<Map<String, String>> environment = _ -> Map.of();
+    private boolean peerListener;
+    private Map<String, String> login = Map.of();
     private int nextPort = 24_000 + (int) (ProcessHandle.current().pid() * 37 % 6_000);
 
     private final Map<Integer, Shape> shapes = new LinkedHashMap<>();
@@ -59,6 +62,14 @@ public final class ClusterPlan {
     /// With a proxy in every link between nodes.
     public static ClusterPlan proxied(Subject subject, Path folder, Network network) {
         return new ClusterPlan(subject, folder, network, null);
+    }
+
+    /// Brokers have a listener `PEER` for each other, and whoever looks at the cluster logs in with these properties.
+    public static ClusterPlan guarded(Subject subject, Path folder, Map<String, String> login) {
+        var plan = of(subject, folder);
+        plan.peerListener = true;
+        plan.login = Map.copyOf(login);
+        return plan;
     }
 
     /// With a network namespace for each node.
@@ -92,6 +103,12 @@ public final class ClusterPlan {
         return this;
     }
 
+    /// Further variables of each node's process, by its id.
+    public ClusterPlan environment(IntFunction<Map<String, String>> ofNode) {
+        environment = ofNode;
+        return this;
+    }
+
     /// Each node has so many log directories.
     public ClusterPlan directories(int count) {
         directories = count;
@@ -109,7 +126,7 @@ public final class ClusterPlan {
         boolean proxied = network != null;
         var ports = new Ports(
                 broker ? port() : 0,
-                broker && proxied ? port() : 0,
+                broker && (proxied || peerListener) ? port() : 0,
                 broker && proxied ? port() : 0,
                 controller ? port() : 0,
                 controller && proxied ? port() : 0,
@@ -130,6 +147,10 @@ public final class ClusterPlan {
     @Nullable
     Network network() {
         return network;
+    }
+
+    Map<String, String> login() {
+        return login;
     }
 
     int replicationFactor() {
@@ -177,10 +198,12 @@ public final class ClusterPlan {
                 namespaces == null ? List.of() : namespaces.enter(id),
                 folder.resolve("node-" + id),
                 shape.ports.client,
+                shape.ports.peer,
                 shape.ports.controller,
                 adminUrl,
                 heap,
                 settings,
+                environment.apply(id),
                 referenceFormat(id, shape));
     }
 
@@ -213,9 +236,10 @@ public final class ClusterPlan {
             listeners.add("PLAINTEXT://" + address + ":" + shape.ports.client);
             advertised.add("PLAINTEXT://" + address + ":" + shape.ports.client);
         }
-        if (network != null && shape.broker) {
+        if (shape.ports.peer != 0) {
             listeners.add("PEER://" + address + ":" + shape.ports.peer);
-            advertised.add("PEER://" + address + ":" + shape.ports.peerProxy);
+            advertised.add("PEER://" + address + ":"
+                    + (shape.ports.peerProxy == 0 ? shape.ports.peer : shape.ports.peerProxy));
             settings.put("inter.broker.listener.name", "PEER");
         }
         if (shape.controller) {
@@ -226,6 +250,10 @@ public final class ClusterPlan {
         }
         if (!listeners.isEmpty() && shape.broker | shape.controller) {
             settings.put("listeners", String.join(",", listeners));
+        }
+        if (namespaces != null && subject == Subject.MOLDAU) {
+            // The nodes reach each other over a bridge, and nobody else does.
+            settings.put("moldau.allow.anonymous.listeners", "PLAINTEXT,CONTROLLER");
         }
         if (network != null && !advertised.isEmpty()) {
             settings.put("advertised.listeners", String.join(",", advertised));

@@ -2,6 +2,7 @@ package io.moldau.ops.chaos.cluster;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,19 +31,22 @@ public final class ClusterView implements AutoCloseable {
     private final int replicas;
     private final Admin admin;
 
-    ClusterView(String bootstrap, int replicas) {
+    /// @param login what the listener asks of clients: properties for TLS and SASL
+    ClusterView(String bootstrap, int replicas, Map<String, String> login) {
         this.bootstrap = bootstrap;
         this.replicas = replicas;
-        admin = admin(bootstrap);
+        admin = admin(bootstrap, login);
     }
 
     /// A client that finds nodes again soon after they were away.
-    static Admin admin(String bootstrap) {
-        return Admin.create(Map.of(
+    private static Admin admin(String bootstrap, Map<String, String> login) {
+        Map<String, Object> settings = new HashMap<>(login);
+        settings.putAll(Map.of(
                 "bootstrap.servers", bootstrap,
                 "reconnect.backoff.max.ms", "200",
                 "request.timeout.ms", "5000",
                 "default.api.timeout.ms", "20000"));
+        return Admin.create(settings);
     }
 
     public Admin admin() {

@@ -60,6 +60,7 @@ public final class NodeHandle {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(subject.environment(plan));
+        builder.environment().putAll(plan.environment());
         try {
             process = builder.start();
         } catch (IOException e) {

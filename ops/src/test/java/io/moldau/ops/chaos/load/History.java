@@ -12,9 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /// What was sent to one topic, and what its clients were told. Clients add to it from their threads.
 ///
 /// A gap is a time in which records of one producer waited in one partition and none of them was acknowledged: it
-/// begins
-/// with the last acknowledgement, or with the oldest waiting record if that was sent later. The gap of the whole
-/// cluster is one in which no producer got an acknowledgement for any partition.
+/// begins with the last acknowledgement, or with the oldest waiting record if that was sent later. The gap of the
+/// whole cluster is one in which no producer got an acknowledgement for any partition.
 public final class History {
 
     private record Key(int producer, int partition) {}

@@ -31,6 +31,11 @@ public final class ByteBufRecords implements BufferRecords {
     }
 
     @Override
+    public ByteBufRecords part(int from, int length) {
+        return new ByteBufRecords(bytes.slice(bytes.readerIndex() + from, length));
+    }
+
+    @Override
     public ByteBufRecords retain() {
         bytes.retain();
         return this;

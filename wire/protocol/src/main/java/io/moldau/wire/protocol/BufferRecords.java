@@ -9,9 +9,13 @@ import java.nio.ByteBuffer;
 public interface BufferRecords extends RecordBytes {
 
     /// A view of the bytes with a position and limit of its own. Writes go through to the bytes. Valid while a
-    /// reference
-    /// is held.
+    /// reference is held.
     ByteBuffer buffer();
+
+    /// A part of the same bytes, which shares the references: whoever holds one of both holds the other.
+    ///
+    /// @param from in bytes from the start of these
+    BufferRecords part(int from, int length);
 
     /// Takes one more reference.
     BufferRecords retain();

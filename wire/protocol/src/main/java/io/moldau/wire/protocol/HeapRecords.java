@@ -39,6 +39,11 @@ public final class HeapRecords implements BufferRecords {
     }
 
     @Override
+    public HeapRecords part(int from, int length) {
+        return new HeapRecords(bytes.slice(bytes.position() + from, length));
+    }
+
+    @Override
     public HeapRecords retain() {
         return this;
     }

@@ -5,9 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The lengths, nulls and tagged fields that generated messages have in common.
 ///
-/// Lengths come in two forms. In flexible versions (KIP-482) a length is an unsigned varint, one above the length, and
-/// 0
-/// means null. Before, it is an int16 for strings and an int32 for everything else, and -1 means null.
+/// Lengths come in two forms. In flexible versions (KIP-482) a length is an unsigned varint, one above the length,
+/// and 0 means null. Before, it is an int16 for strings and an int32 for everything else, and -1 means null.
 public final class WireFormat {
 
     public static final byte[] NO_BYTES = new byte[0];

@@ -128,20 +128,30 @@ public enum Compression {
     }
 
     void compress(byte[] source, int length, int level, ByteArrayOutput out) {
+        try (OutputStream stream = compressor(out, level)) {
+            stream.write(source, 0, length);
+        } catch (IOException e) {
+            // The target is memory, so this is the codec that gave up.
+            throw new UncheckedIOException(configName + " cannot compress", e);
+        }
+    }
+
+    /// What is written to the stream goes on to the output, compressed; the rest of it when the stream is closed.
+    ///
+    /// @throws IllegalArgumentException if the codec has no such level
+    OutputStream compressor(ByteArrayOutput out, int level) {
         if (!isValidLevel(level)) {
             throw new IllegalArgumentException(configName + " has no compression level " + level);
         }
         try {
-            switch (this) {
-                case NONE -> out.write(source, 0, length);
-                case GZIP -> writeAll(source, length, gzip(out, level));
-                case SNAPPY -> writeAll(source, length, new SnappyOutputStream(out));
-                case LZ4 -> Lz4Frames.compress(source, length, level, out);
-                case ZSTD ->
-                    writeAll(source, length, new ZstdOutputStreamNoFinalizer(out, RecyclingBufferPool.INSTANCE, level));
-            }
+            return switch (this) {
+                case NONE -> out;
+                case GZIP -> gzip(out, level);
+                case SNAPPY -> new SnappyOutputStream(out);
+                case LZ4 -> new Lz4Frames.Writer(out, level);
+                case ZSTD -> new ZstdOutputStreamNoFinalizer(out, RecyclingBufferPool.INSTANCE, level);
+            };
         } catch (IOException e) {
-            // The target is memory, so this is the codec that gave up.
             throw new UncheckedIOException(configName + " cannot compress", e);
         }
     }
@@ -155,12 +165,6 @@ public enum Compression {
             case LZ4 -> new Lz4Frames.Reader(compressed);
             case ZSTD -> StreamDecompressor.zstd(compressed, maxZstdWindowLog);
         };
-    }
-
-    private static void writeAll(byte[] source, int length, OutputStream stream) throws IOException {
-        try (stream) {
-            stream.write(source, 0, length);
-        }
     }
 
     private static OutputStream gzip(OutputStream out, int level) throws IOException {

@@ -4,6 +4,7 @@ import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -39,42 +40,101 @@ final class Lz4Frames {
         return XXHashFactory.fastestInstance().hash32();
     }
 
-    static void compress(byte[] source, int length, int level, OutputStream out) throws IOException {
-        var factory = LZ4Factory.fastestInstance();
-        // Level 9 is the default of the setting, and there it means the fast compressor.
-        LZ4Compressor compressor =
-                level == Compression.LZ4.defaultLevel() ? factory.fastCompressor() : factory.highCompressor(level);
-        byte[] header = new byte[7];
-        putLittleEndian(header, 0, MAGIC);
-        header[4] = (byte) (VERSION_1 | BLOCKS_INDEPENDENT);
-        header[5] = (byte) (BLOCK_SIZE_64_KIB << 4);
-        header[6] = (byte) (hash().hash(header, 4, 2, 0) >>> 8);
-        out.write(header);
-
-        int blockSize = 64 << 10;
-        byte[] block = new byte[compressor.maxCompressedLength(blockSize)];
-        byte[] word = new byte[4];
-        for (int at = 0; at < length; at += blockSize) {
-            int size = Math.min(blockSize, length - at);
-            int compressedSize = compressor.compress(source, at, size, block, 0, block.length);
-            boolean smaller = compressedSize < size;
-            putLittleEndian(word, 0, smaller ? compressedSize : size | STORED);
-            out.write(word);
-            if (smaller) {
-                out.write(block, 0, compressedSize);
-            } else {
-                out.write(source, at, size);
-            }
-        }
-        putLittleEndian(word, 0, 0);
-        out.write(word);
-    }
-
     private static void putLittleEndian(byte[] target, int at, int value) {
         target[at] = (byte) value;
         target[at + 1] = (byte) (value >>> 8);
         target[at + 2] = (byte) (value >>> 16);
         target[at + 3] = (byte) (value >>> 24);
+    }
+
+    /// Writes one frame, which ends when this is closed.
+    static final class Writer extends OutputStream {
+
+        private static final int BLOCK_SIZE = 64 << 10;
+
+        private final OutputStream out;
+        private final LZ4Compressor compressor;
+        private final byte[] compressed;
+        private final byte[] word = new byte[4];
+
+        /// Less than a block, which waits for more.
+        private byte[] waiting = new byte[0];
+
+        private int waitingSize;
+        private boolean closed;
+
+        Writer(OutputStream out, int level) throws IOException {
+            this.out = out;
+            var factory = LZ4Factory.fastestInstance();
+            // Level 9 is the default of the setting, and there it means the fast compressor.
+            compressor =
+                    level == Compression.LZ4.defaultLevel() ? factory.fastCompressor() : factory.highCompressor(level);
+            compressed = new byte[compressor.maxCompressedLength(BLOCK_SIZE)];
+            byte[] header = new byte[7];
+            putLittleEndian(header, 0, MAGIC);
+            header[4] = (byte) (VERSION_1 | BLOCKS_INDEPENDENT);
+            header[5] = (byte) (BLOCK_SIZE_64_KIB << 4);
+            header[6] = (byte) (hash().hash(header, 4, 2, 0) >>> 8);
+            out.write(header);
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) throws IOException {
+            int at = offset;
+            int end = offset + length;
+            while (at < end) {
+                if (waitingSize == 0 && end - at >= BLOCK_SIZE) {
+                    block(source, at, BLOCK_SIZE);
+                    at += BLOCK_SIZE;
+                    continue;
+                }
+                int size = Math.min(end - at, BLOCK_SIZE - waitingSize);
+                if (waiting.length < waitingSize + size) {
+                    waiting = Arrays.copyOf(waiting, Math.min(BLOCK_SIZE, 2 * (waitingSize + size)));
+                }
+                System.arraycopy(source, at, waiting, waitingSize, size);
+                waitingSize += size;
+                at += size;
+                if (waitingSize == BLOCK_SIZE) {
+                    flushWaiting();
+                }
+            }
+        }
+
+        private void flushWaiting() throws IOException {
+            block(waiting, 0, waitingSize);
+            waitingSize = 0;
+        }
+
+        private void block(byte[] source, int at, int size) throws IOException {
+            int compressedSize = compressor.compress(source, at, size, compressed, 0, compressed.length);
+            boolean smaller = compressedSize < size;
+            putLittleEndian(word, 0, smaller ? compressedSize : size | STORED);
+            out.write(word);
+            if (smaller) {
+                out.write(compressed, 0, compressedSize);
+            } else {
+                out.write(source, at, size);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            if (waitingSize > 0) {
+                flushWaiting();
+            }
+            putLittleEndian(word, 0, 0);
+            out.write(word);
+        }
     }
 
     /// Reads one frame; what follows its end mark is left alone.

@@ -1,6 +1,8 @@
 package io.moldau.wire.record;
 
 import io.moldau.wire.protocol.MalformedMessageException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ public final class RecordCursor implements AutoCloseable {
     private int bodyStart;
     private long timestampDelta;
     private int offsetDelta;
+    private int offsetDeltaStart;
     private int keyStart;
     private int keySize;
     private int valueStart;
@@ -133,6 +136,7 @@ public final class RecordCursor implements AutoCloseable {
         // The attributes of a record, of which none is in use.
         skip(1, limit, "attributes");
         timestampDelta = varlong(limit);
+        offsetDeltaStart = at;
         offsetDelta = varint(limit);
         keySize = size(limit, "key");
         keyStart = at;
@@ -215,6 +219,29 @@ public final class RecordCursor implements AutoCloseable {
         byte[] copy = new byte[next - bodyStart];
         bytes.get(bodyStart, copy);
         return record(ByteBuffer.wrap(copy), bodyStart);
+    }
+
+    /// Writes the record as it is, but for its time.
+    ///
+    /// @param newTimestampDelta from the base timestamp of the batch it goes to
+    /// @param prefix used again for each record
+    void writeTo(OutputStream out, long newTimestampDelta, ByteArrayOutput prefix) throws IOException {
+        int rest = next - offsetDeltaStart;
+        prefix.reset();
+        prefix.writeVarint(1 + ByteArrayOutput.sizeOfVarlong(newTimestampDelta) + rest);
+        prefix.write(0);
+        prefix.writeVarlong(newTimestampDelta);
+        out.write(prefix.array(), 0, prefix.size());
+        if (bytes.hasArray()) {
+            out.write(bytes.array(), bytes.arrayOffset() + offsetDeltaStart, rest);
+            return;
+        }
+        byte[] piece = new byte[Math.min(rest, INITIAL_WINDOW)];
+        for (int from = offsetDeltaStart; from < next; from += piece.length) {
+            int length = Math.min(piece.length, next - from);
+            bytes.get(from, piece, 0, length);
+            out.write(piece, 0, length);
+        }
     }
 
     private Record record(ByteBuffer from, int shift) {

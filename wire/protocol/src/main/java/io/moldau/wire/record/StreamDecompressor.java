@@ -3,6 +3,7 @@ package io.moldau.wire.record;
 import com.github.luben.zstd.RecyclingBufferPool;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.moldau.wire.protocol.MalformedMessageException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -60,7 +61,8 @@ final class StreamDecompressor implements Decompressor {
     }
 
     private static MalformedMessageException malformed(String codec, IOException cause) {
-        return new MalformedMessageException("Records are not sound " + codec + " data: " + cause.getMessage());
+        String reason = cause instanceof EOFException ? "it ends too early" : cause.getMessage();
+        return new MalformedMessageException("Records are not sound " + codec + " data: " + reason);
     }
 
     /// Reads a buffer, from its position to its limit, by absolute gets.

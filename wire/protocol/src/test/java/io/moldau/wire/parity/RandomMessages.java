@@ -7,6 +7,7 @@ import io.moldau.wire.protocol.Message;
 import io.moldau.wire.protocol.RecordBytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
@@ -14,14 +15,41 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Fills messages of ours with random values.
-final class RandomMessages {
+public final class RandomMessages {
+
+    /// What makes a message lead on to where a handler works with it. Values are mostly taken from here, and
+    /// numbers are mostly small.
+    ///
+    /// @param waitMs the longest a message may ask to wait; sessions may last ten times as long
+    public record Known(List<String> names, List<Uuid> ids, Supplier<byte[]> records, int waitMs) {}
 
     private static final String[] ALPHABET = {"a", "Z", "0", "-", "é", "ß", "€", "語", "😀", "\u0000", "\"", " "};
 
     private final RandomGenerator random;
+    private final @Nullable Known known;
 
     RandomMessages(RandomGenerator random) {
+        this(random, null);
+    }
+
+    /// @param known null for values without any sense
+    public RandomMessages(RandomGenerator random, @Nullable Known known) {
         this.random = random;
+        this.known = known;
+    }
+
+    /// Sets the fields that a version has.
+    public void fill(Message message, short version) {
+        fill(message, KafkaTwin.of(message.getClass()).schema(version));
+    }
+
+    private boolean isKnown() {
+        return known != null && random.nextInt(4) > 0;
+    }
+
+    private static boolean isWait(Property property) {
+        String name = property.name();
+        return name.endsWith("Ms") && (name.contains("Timeout") || name.contains("Wait"));
     }
 
     /// Sets exactly the fields that Kafka's schema of one version names. This is the one place where the test takes
@@ -41,7 +69,11 @@ final class RandomMessages {
         if (property == null) {
             throw new AssertionError(message.getClass() + " has no field " + name);
         }
-        if (random.nextDouble() < probability) {
+        if (known != null && isWait(property) && type == Type.INT32) {
+            property.set(
+                    message,
+                    random.nextInt(-1, known.waitMs() * (property.name().contains("Session") ? 10 : 1)));
+        } else if (random.nextDouble() < probability) {
             property.set(message, value(property, type));
         }
     }
@@ -116,6 +148,8 @@ final class RandomMessages {
     private Object scalar(Class<?> type, boolean unsigned) {
         if (type == boolean.class || type == Boolean.class) {
             return random.nextBoolean();
+        } else if (known != null && isKnown()) {
+            return knownScalar(type, known);
         } else if (type == byte.class || type == Byte.class) {
             return (byte) random.nextInt();
         } else if (type == short.class || type == Short.class) {
@@ -136,6 +170,28 @@ final class RandomMessages {
             return HeapRecords.of(bytes());
         }
         throw new AssertionError("no random value for " + type);
+    }
+
+    private Object knownScalar(Class<?> type, Known from) {
+        int small = random.nextInt(-1, 4);
+        if (type == byte.class || type == Byte.class) {
+            return (byte) small;
+        } else if (type == short.class || type == Short.class) {
+            return (short) Math.max(0, small);
+        } else if (type == int.class || type == Integer.class) {
+            return Math.max(0, small);
+        } else if (type == long.class || type == Long.class) {
+            return (long) small;
+        } else if (type == double.class || type == Double.class) {
+            return (double) small;
+        } else if (type == String.class) {
+            return from.names().get(random.nextInt(from.names().size()));
+        } else if (type == byte[].class) {
+            return from.records().get();
+        } else if (type == Uuid.class) {
+            return from.ids().get(random.nextInt(from.ids().size()));
+        }
+        return HeapRecords.of(from.records().get());
     }
 
     private byte[] bytes() {

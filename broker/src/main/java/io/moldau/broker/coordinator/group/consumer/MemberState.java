@@ -1,6 +1,6 @@
 package io.moldau.broker.coordinator.group.consumer;
 
-/// How far a member of a consumer group has come towards its target assignment.
+/// How far a member of a consumer or streams group has come towards its target assignment.
 public enum MemberState {
     /// It has everything that the epoch it is in gives it.
     STABLE(1),
@@ -18,11 +18,11 @@ public enum MemberState {
     }
 
     /// What records call it.
-    byte code() {
+    public byte code() {
         return code;
     }
 
-    static MemberState of(byte code) {
+    public static MemberState of(byte code) {
         return switch (code) {
             case 1 -> STABLE;
             case 2 -> UNREVOKED_PARTITIONS;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Expressions in the syntax of RE2, whose matching takes time in proportion to the text whatever the expression, so
 /// that clients may send any.
@@ -29,14 +30,17 @@ public final class TopicRegexes {
 
     /// Which topics each expression stands for: those whose whole name it matches. Takes its time where there are many
     /// topics.
-    public static Map<String, ResolvedRegex> resolve(Set<String> regexes, MetadataImage image, long nowMs) {
+    ///
+    /// @param sees which topics may be among them
+    public static Map<String, ResolvedRegex> resolve(
+            Set<String> regexes, MetadataImage image, Predicate<String> sees, long nowMs) {
         var resolved = new TreeMap<String, ResolvedRegex>();
         for (var regex : regexes) {
             var topics = new TreeSet<String>();
             try {
                 var pattern = Pattern.compile(regex);
                 for (var topic : image.topics().topics()) {
-                    if (pattern.matches(topic.name())) {
+                    if (pattern.matches(topic.name()) && sees.test(topic.name())) {
                         topics.add(topic.name());
                     }
                 }

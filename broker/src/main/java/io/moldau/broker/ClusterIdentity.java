@@ -1,0 +1,83 @@
+package io.moldau.broker;
+
+import io.moldau.broker.config.ClusterKeys;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.ClusterFinder;
+import io.moldau.broker.controller.ControllerAddress;
+import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.StartException;
+import io.moldau.broker.peer.PeerClients;
+import io.moldau.common.Uuid;
+import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out which cluster a node belongs to: from its settings and directories, else from the controllers.
+final class ClusterIdentity {
+
+    private final NodeConfig config;
+    private final ControllerSeeds seeds;
+    private final RandomGenerator random;
+
+    ClusterIdentity(NodeConfig config, ControllerSeeds seeds, RandomGenerator random) {
+        this.config = config;
+        this.seeds = seeds;
+        this.random = random;
+    }
+
+    /// The cluster this node belongs to, if that can be said without asking anybody.
+    @Nullable
+    String known() {
+        String known = DataDirectories.clusterId(config.logDirs(), config.nodeId(), config.clusterId());
+        if (known == null && config.isController()) {
+            known = ControllerRole.clusterIdOnDisk(config);
+        }
+        if (known == null
+                && config.isController()
+                && seeds.bootstrap().isEmpty()
+                && seeds.otherVoters().isEmpty()) {
+            return Uuid.random(random).toString();
+        }
+        return known;
+    }
+
+    /// Asks the controllers which cluster this is.
+    Uuid find(PeerClients connections, Time time, Timer timer) {
+        List<ControllerAddress> others = new ArrayList<>(seeds.otherVoters());
+        others.addAll(seeds.bootstrap());
+        boolean founder = config.isController() && !config.voters().isEmpty();
+        // A majority of the voters without a past has none: what there might have been is lost. Nothing could go on
+        // with fewer anyway.
+        int enough = founder ? config.voters().size() / 2 : Integer.MAX_VALUE;
+        try (ClusterFinder finder = new ClusterFinder(config.nodeId(), others, enough, connections, time, timer)) {
+            CompletableFuture<Optional<Uuid>> found = finder.find();
+            Optional<Uuid> id = config.isController()
+                    ? found.get()
+                    : found.get(config.get(ClusterKeys.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS), TimeUnit.MILLISECONDS);
+            return id.orElseGet(() -> ClusterFinder.idOf(seeds.voters()));
+        } catch (TimeoutException e) {
+            throw new StartException(
+                    "No controller answered within initial.broker.registration.timeout.ms. Check "
+                            + (config.voters().isEmpty()
+                                    ? "controller.quorum.bootstrap.servers"
+                                    : "controller.quorum.voters")
+                            + " and that the controllers run.",
+                    e);
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new StartException(String.valueOf(cause.getMessage()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("The start was interrupted.", e);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.moldau.broker;
+
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.ControllerAddress;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Where a node finds the first controllers, by its settings.
+final class ControllerSeeds {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerSeeds.class);
+
+    private final NodeConfig config;
+    private final List<ControllerAddress> bootstrap;
+
+    /// Looks host names up.
+    ControllerSeeds(NodeConfig config) {
+        this.config = config;
+        this.bootstrap = othersOf(config);
+    }
+
+    List<ControllerAddress> voters() {
+        return config.voters().stream()
+                .map(voter -> new ControllerAddress(voter.id(), voter.host(), voter.port()))
+                .toList();
+    }
+
+    List<ControllerAddress> otherVoters() {
+        return voters().stream().filter(voter -> voter.id() != config.nodeId()).toList();
+    }
+
+    /// The servers of `controller.quorum.bootstrap.servers` that are not this node.
+    List<ControllerAddress> bootstrap() {
+        return bootstrap;
+    }
+
+    private static List<ControllerAddress> othersOf(NodeConfig config) {
+        return config.bootstrapServers().stream()
+                .filter(server -> !isOwnController(config, server))
+                .map(server -> new ControllerAddress(ControllerAddress.UNKNOWN, server.host(), server.port()))
+                .toList();
+    }
+
+    private static boolean isOwnController(NodeConfig config, NodeConfig.HostPort server) {
+        boolean ownPort = config.listeners().stream()
+                .anyMatch(own -> config.isControllerListener(own.listenerName()) && own.port() == server.port());
+        if (!ownPort) {
+            return false;
+        }
+        try {
+            for (InetAddress address : InetAddress.getAllByName(server.host())) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException | SocketException e) {
+            // Not known now, so not this machine's name.
+            LOG.debug("looking at a bootstrap server failed host={}", server.host(), e);
+            return false;
+        }
+    }
+}

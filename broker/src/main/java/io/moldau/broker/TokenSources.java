@@ -1,0 +1,94 @@
+package io.moldau.broker;
+
+import io.moldau.broker.config.SaslLogins.TokenOrigin;
+import io.moldau.broker.sasl.TokenLogins;
+import io.moldau.common.time.Time;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+
+/// Gets this node's own tokens from where the settings say.
+final class TokenSources {
+
+    private static final int LONGEST = 1 << 20;
+
+    private TokenSources() {}
+
+    static TokenLogins.Source of(TokenOrigin origin, Time time) {
+        return switch (origin) {
+            case TokenOrigin.Unsigned unsigned -> () -> unsigned(unsigned, time.milliseconds() / 1000);
+            case TokenOrigin.File(String url) -> () -> file(Path.of(URI.create(url)));
+            case TokenOrigin.Provider provider -> () -> ask(provider);
+        };
+    }
+
+    private static String unsigned(TokenOrigin.Unsigned origin, long nowSeconds) {
+        var claims = new StringBuilder("{\"iat\":" + nowSeconds + ",\"exp\":" + (nowSeconds + origin.lifeSeconds()));
+        for (Map.Entry<String, String> claim : origin.claims().entrySet()) {
+            claims.append(',').append(quoted(claim.getKey())).append(':').append(quoted(claim.getValue()));
+        }
+        return encoded("{\"alg\":\"none\"}") + "." + encoded(claims.append('}').toString()) + ".";
+    }
+
+    private static String quoted(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+
+    private static String encoded(String json) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Read anew each time: whoever puts it there renews it.
+    private static String file(Path path) throws IOException {
+        try {
+            return Files.readString(path).strip();
+        } catch (NoSuchFileException e) {
+            throw new IOException("there is no file " + path, e);
+        }
+    }
+
+    /// By client credentials (RFC 6749, section 4.4).
+    private static String ask(TokenOrigin.Provider provider) throws IOException {
+        var connection = (HttpURLConnection) URI.create(provider.url()).toURL().openConnection();
+        try {
+            connection.setConnectTimeout(provider.connectTimeoutMs());
+            connection.setReadTimeout(provider.readTimeoutMs());
+            connection.setUseCaches(false);
+            connection.setInstanceFollowRedirects(false);
+            connection.setRequestMethod("POST");
+            connection.setDoOutput(true);
+            String login = provider.clientId() + ":" + provider.clientSecret();
+            connection.setRequestProperty(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+            connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+            connection.setRequestProperty("Accept", "application/json");
+            String scope = provider.scope();
+            String asked = "grant_type=client_credentials"
+                    + (scope.isEmpty() ? "" : "&scope=" + URLEncoder.encode(scope, StandardCharsets.UTF_8));
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(asked.getBytes(StandardCharsets.UTF_8));
+            }
+            if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+                throw new IOException("status " + connection.getResponseCode());
+            }
+            try (InputStream in = connection.getInputStream()) {
+                return TokenLogins.tokenIn(new String(in.readNBytes(LONGEST), StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    provider.url() + " gives none to client " + provider.clientId() + ": " + e.getMessage(), e);
+        } finally {
+            connection.disconnect();
+        }
+    }
+}

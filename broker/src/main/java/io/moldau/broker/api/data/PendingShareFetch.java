@@ -1,0 +1,387 @@
+package io.moldau.broker.api.data;
+
+import io.moldau.broker.delayed.Deadlines.Deadline;
+import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRead;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.PartitionWatcher;
+import io.moldau.broker.request.RequestContext;
+import io.moldau.broker.share.AcquiredRecords;
+import io.moldau.broker.share.FetchedRecords;
+import io.moldau.broker.share.ShareGroupSettings;
+import io.moldau.broker.share.SharePartition;
+import io.moldau.broker.share.SharePartition.Answer;
+import io.moldau.broker.share.SharePartition.Demand;
+import io.moldau.broker.share.ShareSession;
+import io.moldau.broker.share.ShareSession.PartitionId;
+import io.moldau.broker.share.ShareSessions;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.time.Time;
+import io.moldau.wire.message.ShareFetchResponseData;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.RecordBytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One share fetch until it is answered: reads where its group has something to do, locks what it read, and waits for
+/// changes where there is nothing.
+///
+/// It is RUNNING on one thread at a time, an event loop or a reader. A change that comes while it runs makes it
+/// CHANGED, and it looks once more; one that finds it WAITING takes it back to RUNNING.
+final class PendingShareFetch implements PartitionWatcher {
+
+    /// What all share fetches of a node share.
+    ///
+    /// @param readers threads that may wait for the disk
+    record Services(
+            PartitionRegistry partitions,
+            ShareSessions sessions,
+            ShareGroupSettings settings,
+            Executor readers,
+            FileReads files,
+            Time time) {}
+
+    /// @param maxBytes of the answer, a first batch that is larger excepted
+    record Terms(int maxWaitMs, int minBytes, int maxBytes, Demand demand) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(PendingShareFetch.class);
+
+    private static final int RUNNING = 0;
+    private static final int CHANGED = 1;
+    private static final int WAITING = 2;
+    private static final int DONE = 3;
+
+    /// So much of a partition is read for one answer. All of it is in memory, since it is looked through.
+    private static final int READ_BYTES = 1 << 20;
+
+    /// A partition that may have something for the group.
+    private record Source(PartitionId id, SharePartition share, long from) {}
+
+    private record Read(Source source, FetchedRecords records, int bytes) {}
+
+    private final Services services;
+    private final RequestContext context;
+    private final ShareSession session;
+    private final Terms terms;
+    private final ShareAnswer answer;
+    private final long deadlineNanos;
+    private final AtomicInteger state = new AtomicInteger(RUNNING);
+
+    /// Owned by whoever runs.
+    private final List<SharePartition> watched = new ArrayList<>();
+
+    private boolean watching;
+
+    /// There is no point in waiting any longer.
+    private volatile boolean over;
+
+    /// The client is gone: nothing may be locked for it.
+    private volatile boolean gone;
+
+    /// Owned by the event loop.
+    private @Nullable Deadline deadline;
+
+    /// @param acknowledged how the acknowledgements in the same request ended
+    PendingShareFetch(
+            Services services,
+            RequestContext context,
+            ShareSession session,
+            Terms terms,
+            Map<PartitionId, Answer> acknowledged) {
+        this.services = services;
+        this.context = context;
+        this.session = session;
+        this.terms = terms;
+        this.answer = new ShareAnswer(new LeaderHints(services.partitions().image(), context.listenerName()));
+        this.deadlineNanos = context.receivedNanos() + terms.maxWaitMs() * 1_000_000L;
+        this.over = terms.maxWaitMs() <= 0;
+        acknowledged.forEach(answer::acknowledged);
+    }
+
+    /// From any thread.
+    void answerWithoutRecords() {
+        finish(answer.build(lockMs()));
+    }
+
+    /// From any thread.
+    void start() {
+        session.waiting(this::giveUp);
+        onEventLoop(() -> look(true));
+    }
+
+    /// From any thread: the client has news, or its session is over.
+    private void giveUp() {
+        over = true;
+        partitionChanged(0);
+    }
+
+    @Override
+    public void partitionChanged(int bytes) {
+        while (true) {
+            switch (state.get()) {
+                case WAITING -> {
+                    if (state.compareAndSet(WAITING, RUNNING)) {
+                        context.executor().execute(() -> look(true));
+                        return;
+                    }
+                }
+                case RUNNING -> {
+                    if (state.compareAndSet(RUNNING, CHANGED)) {
+                        return;
+                    }
+                }
+                default -> {
+                    return;
+                }
+            }
+        }
+    }
+
+    /// On the event loop.
+    private void disconnected() {
+        gone = true;
+        services.sessions().close(session);
+        giveUp();
+    }
+
+    private void onEventLoop(Runnable task) {
+        if (context.inExecutor()) {
+            task.run();
+        } else {
+            context.executor().execute(task);
+        }
+    }
+
+    private void look(boolean onEventLoop) {
+        try {
+            lookUntilSettled(onEventLoop);
+        } catch (RuntimeException e) {
+            // Nobody further up would answer the request.
+            LOG.error(
+                    "Share fetch failed peer={} correlationId={}", context.clientAddress(), context.correlationId(), e);
+            if (state.getAndSet(DONE) != DONE) {
+                unwatch();
+                context.disconnect("share fetch failed: " + e);
+            }
+        }
+    }
+
+    private void lookUntilSettled(boolean onEventLoop) {
+        while (true) {
+            List<Source> sources = sources();
+            if (onEventLoop && isCold(sources) && !context.coldReads().spend()) {
+                services.readers().execute(() -> look(false));
+                return;
+            }
+            boolean again = fetch(sources);
+            if (answer.isDecisive() || over) {
+                finish(answer.build(lockMs()));
+                return;
+            }
+            if (again) {
+                // Others on this loop come first: there may be much that nobody is to see.
+                context.executor().execute(() -> look(true));
+                return;
+            }
+            if (!watching) {
+                watching = true; // and look once more, now that nothing goes unseen
+            } else if (state.compareAndSet(RUNNING, WAITING)) {
+                onEventLoop(this::arm);
+                return;
+            } else {
+                state.set(RUNNING);
+            }
+        }
+    }
+
+    private void finish(ShareFetchResponseData response) {
+        if (state.getAndSet(DONE) == DONE) {
+            return;
+        }
+        unwatch();
+        onEventLoop(() -> {
+            if (deadline != null) {
+                deadline.cancel();
+            }
+            context.respond(response);
+        });
+    }
+
+    private void unwatch() {
+        watched.forEach(share -> share.unwatch(this));
+        watched.clear();
+    }
+
+    /// On the event loop.
+    private void arm() {
+        if (deadline == null && state.get() != DONE) {
+            deadline = context.deadlines()
+                    .after(deadlineNanos - context.deadlines().nowNanos(), this::giveUp);
+            context.whenDisconnected(this::disconnected);
+        }
+    }
+
+    private int lockMs() {
+        return services.settings().recordLockDurationMs(session.key().groupId());
+    }
+
+    // --- where to read ---
+
+    private List<Source> sources() {
+        var sources = new ArrayList<Source>();
+        for (PartitionId id : session.fetched()) {
+            if (answer.hasError(id)) {
+                continue;
+            }
+            try {
+                SharePartition share = share(id);
+                if (watching && !watched.contains(share)) {
+                    watched.add(share);
+                    share.watch(this);
+                }
+                long from = share.nextOffset();
+                if (from >= 0 && from < readableEnd(share.partition())) {
+                    sources.add(new Source(id, share, from));
+                }
+            } catch (ApiException e) {
+                answer.failed(id, e.error(), e.getMessage());
+            }
+        }
+        return sources;
+    }
+
+    /// @throws ApiException with the error for the client
+    private SharePartition share(PartitionId id) {
+        String topic = ShareAcknowledgements.readableTopic(context, services.partitions(), id);
+        Partition partition = services.partitions().online(new TopicPartition(topic, id.partition()));
+        SharePartition share = session.enter(id, partition);
+        if (share == null) {
+            throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition");
+        }
+        Answer failure = share.failure();
+        if (failure != null) {
+            session.leave(id);
+            throw new ApiException(failure.error(), String.valueOf(failure.message()));
+        }
+        return share;
+    }
+
+    private FetchIsolation isolation() {
+        return services.settings().isReadCommitted(session.key().groupId())
+                ? FetchIsolation.LAST_STABLE_OFFSET
+                : FetchIsolation.HIGH_WATERMARK;
+    }
+
+    private long readableEnd(Partition partition) {
+        return isolation() == FetchIsolation.LAST_STABLE_OFFSET
+                ? partition.lastStableOffset()
+                : partition.highWatermark();
+    }
+
+    private static boolean isCold(List<Source> sources) {
+        return sources.stream().anyMatch(source -> !source.share().partition().isHot(source.from()));
+    }
+
+    // --- reading and locking ---
+
+    /// @return whether there was something, though nothing that this member gets: the next look finds more
+    private boolean fetch(List<Source> sources) {
+        var reads = new ArrayList<Read>();
+        long total = 0;
+        for (Source source : sources) {
+            if (total >= terms.maxBytes() && !reads.isEmpty()) {
+                break;
+            }
+            Read read = read(source, (int) Math.clamp(terms.maxBytes() - total, 0, READ_BYTES), reads.isEmpty());
+            if (read != null) {
+                reads.add(read);
+                total += read.bytes();
+            }
+        }
+        if (reads.isEmpty()) {
+            return false;
+        }
+        if (gone || (total < terms.minBytes() && !over)) {
+            reads.forEach(read -> read.records().release());
+            return false;
+        }
+        int throttleMs =
+                AnswerQuota.use(context, total, reads.size(), services.time().nanoseconds());
+        if (throttleMs > 0) {
+            reads.forEach(read -> read.records().release());
+            answer.throttled(throttleMs);
+            return false;
+        }
+        int left = terms.demand().maxRecords();
+        for (Read read : reads) {
+            left -= acquire(read, left);
+        }
+        return left == terms.demand().maxRecords() && left > 0;
+    }
+
+    private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne) {
+        Partition partition = source.share().partition();
+        switch (partition.read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true)) {
+            case PartitionRead.Data data
+            when data.records().sizeInBytes() > 0 -> {
+                RecordBytes ready;
+                try {
+                    ready = services.files().inMemory(data.records());
+                } catch (IOException e) {
+                    answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read");
+                    return null;
+                }
+                try {
+                    FetchedRecords records =
+                            FetchedRecords.of(ready, data.aborted() == null ? List.of() : data.aborted());
+                    return new Read(source, records, ready.sizeInBytes());
+                } catch (MalformedMessageException e) {
+                    FileReads.release(ready);
+                    answer.failed(source.id(), Errors.CORRUPT_MESSAGE, e.getMessage());
+                }
+            }
+            case PartitionRead.Failed failed -> answer.failed(source.id(), failed.error(), "the log cannot be read");
+            // It was deleted meanwhile, of which the share partition hears, too.
+            case PartitionRead.OutOfRange ignored -> source.share().partitionChanged(0);
+            default -> {}
+        }
+        return null;
+    }
+
+    /// @return how many records the member got
+    private int acquire(Read read, int most) {
+        Source source = read.source();
+        Demand demand = terms.demand();
+        List<AcquiredRecords> acquired = most <= 0
+                ? List.of()
+                : session.acquire(
+                        source.share(),
+                        new Demand(demand.memberId(), most, demand.batchSize(), demand.exact()),
+                        source.from(),
+                        read.records());
+        if (acquired.isEmpty()) {
+            read.records().release();
+            return 0;
+        }
+        RecordBytes records = read.records()
+                .between(acquired.getFirst().first(), acquired.getLast().last());
+        answer.acquired(source.id(), records, acquired);
+        source.share().partition().traffic().fetched(records.sizeInBytes());
+        session.served(source.id());
+        long count = 0;
+        for (AcquiredRecords it : acquired) {
+            count += it.last() - it.first() + 1;
+        }
+        return (int) count;
+    }
+}

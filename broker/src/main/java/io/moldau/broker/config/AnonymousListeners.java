@@ -1,0 +1,68 @@
+package io.moldau.broker.config;
+
+import io.moldau.common.Endpoint;
+import io.moldau.common.acl.HostPattern;
+import io.moldau.common.config.ConfigException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Sees to it that nobody opens a node to other machines without having said so: a listener beyond loopback asks who
+/// comes, or is named in `moldau.allow.anonymous.listeners`. Pure.
+final class AnonymousListeners {
+
+    private AnonymousListeners() {}
+
+    /// @throws ConfigException with the very line to add, if everybody is let in where nobody said so
+    static void check(NodeConfig config) {
+        List<String> allowed = config.get(MoldauKeys.ALLOW_ANONYMOUS_LISTENERS);
+        Set<String> known = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        known.addAll(allowed);
+        List<String> open = new ArrayList<>();
+        for (Endpoint listener : config.listeners()) {
+            if (!isLoopback(listener.host()) && !asksWhoComes(listener, config)) {
+                open.add(listener.listenerName());
+            }
+        }
+        NodeConfig.HostPort admin = MoldauKeys.adminAddress(config.get(MoldauKeys.ADMIN_LISTENER));
+        if (admin != null
+                && !isLoopback(admin.host())
+                && config.get(MoldauKeys.ADMIN_TOKEN).isEmpty()
+                && config.listenersWithPasswords().isEmpty()) {
+            open.add(MoldauKeys.ADMIN_LISTENER.name());
+        }
+        open.removeIf(known::contains);
+        if (open.isEmpty()) {
+            return;
+        }
+        List<String> line = new ArrayList<>(allowed);
+        line.addAll(open);
+        throw new ConfigException("Other machines reach " + String.join(" and ", open)
+                + ", where nobody is asked for a login or a certificate (listeners="
+                + String.join(",", config.get(NetworkKeys.LISTENERS))
+                + "). If everybody there may come in, add the line "
+                + MoldauKeys.ALLOW_ANONYMOUS_LISTENERS + "=" + String.join(",", line)
+                + " to the configuration. Otherwise bind to localhost, or ask for SASL, for certificates"
+                + " (ssl.client.auth=required) or, at admin.listener, for admin.token.");
+    }
+
+    private static boolean asksWhoComes(Endpoint listener, NodeConfig config) {
+        return switch (listener.securityProtocol()) {
+            case "SASL_PLAINTEXT", "SASL_SSL" -> true;
+            case "SSL" ->
+                config.listener(listener.listenerName())
+                        .get(TlsKeys.CLIENT_AUTH)
+                        .equals("required");
+            default -> false;
+        };
+    }
+
+    /// Looks up no name: what one stands for may be different tomorrow, so none but `localhost` counts.
+    static boolean isLoopback(String host) {
+        return host.toLowerCase(Locale.ROOT).equals("localhost")
+                || HostPattern.matches("127.0.0.0/8", host)
+                || HostPattern.matches("::1", host);
+    }
+}

@@ -1,0 +1,98 @@
+package io.moldau.broker.coordinator.group;
+
+import io.moldau.broker.coordinator.group.ShareOffsets.Plan;
+import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.wire.message.AlterShareGroupOffsetsRequestData;
+import io.moldau.wire.message.AlterShareGroupOffsetsResponseData;
+import io.moldau.wire.message.DeleteShareGroupOffsetsRequestData;
+import io.moldau.wire.message.DeleteShareGroupOffsetsResponseData;
+import io.moldau.wire.message.DeleteShareGroupStateRequestData;
+import io.moldau.wire.message.InitializeShareGroupStateRequestData;
+import io.moldau.wire.message.ShareGroupHeartbeatRequestData;
+import io.moldau.wire.message.ShareGroupHeartbeatResponseData;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What can be asked of the share groups of one shard. Owned by its [GroupShard], and as pure: each method returns
+/// records, answers and timers.
+final class ShareOperations {
+
+    private final GroupTable groups;
+    private final ShareGroups members;
+    private final ShareOffsets offsets;
+
+    ShareOperations(
+            GroupTable groups, ShareGroupConfig config, GroupSurroundings surroundings, ConsumerGroupMemory memory) {
+        this.groups = groups;
+        this.members = new ShareGroups(groups, config, surroundings, memory);
+        this.offsets = new ShareOffsets(groups, surroundings);
+    }
+
+    ShareGroups groups() {
+        return members;
+    }
+
+    /// @param founder where state for new partitions is asked for
+    CoordinatorResult heartbeat(
+            MemberContext context,
+            ShareGroupHeartbeatRequestData request,
+            Reply<ShareGroupHeartbeatResponseData> reply,
+            Reply<InitializeShareGroupStateRequestData> founder,
+            long nowMs) {
+        return GroupShard.planned(
+                reply, ShareGroups::error, out -> members.heartbeat(context, request, reply, founder, nowMs, out));
+    }
+
+    /// See [ShareOffsets#onFounded].
+    CoordinatorResult onStateFounded(
+            String groupId, Map<Uuid, Set<Integer>> founded, Map<Uuid, Set<Integer>> refused, Reply<Errors> done) {
+        var out = new CoordinatorResult.Builder();
+        offsets.onFounded(groupId, founded, refused, done, out);
+        return out.build();
+    }
+
+    /// See [ShareOffsets#onDeleted].
+    CoordinatorResult onStateDeleted(String groupId, Set<Uuid> deleted, Reply<Errors> done) {
+        var out = new CoordinatorResult.Builder();
+        offsets.onDeleted(groupId, deleted, done, out);
+        return out.build();
+    }
+
+    CoordinatorResult alterOffsets(
+            AlterShareGroupOffsetsRequestData request,
+            Reply<Plan<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateRequestData>> reply) {
+        return GroupShard.planned(
+                reply,
+                (error, text) -> new Plan<>(ShareOffsets.alterError(error, text), null),
+                out -> offsets.alter(request, reply, out));
+    }
+
+    CoordinatorResult deleteOffsets(
+            DeleteShareGroupOffsetsRequestData request,
+            Reply<Plan<DeleteShareGroupOffsetsResponseData, DeleteShareGroupStateRequestData>> reply) {
+        return GroupShard.planned(
+                reply,
+                (error, text) -> new Plan<>(ShareOffsets.deleteError(error, text), null),
+                out -> offsets.delete(request, reply, out));
+    }
+
+    /// See [ShareOffsets#deleteAll].
+    CoordinatorResult deleteState(String groupId, Reply<Plan<Errors, DeleteShareGroupStateRequestData>> reply) {
+        var out = new CoordinatorResult.Builder();
+        offsets.deleteAll(groupId, reply, out);
+        return out.build();
+    }
+
+    /// The partitions that a share group has state of; none of a group of another kind, or of none.
+    CoordinatorResult partitions(String groupId, Reply<Map<Uuid, Set<Integer>>> reply) {
+        var partitions = new TreeMap<Uuid, Set<Integer>>();
+        if (groups.map().committed(groupId) instanceof ShareGroup group) {
+            group.partitions().initialized().forEach((id, topic) -> partitions.put(id, topic.partitions()));
+        }
+        return new CoordinatorResult.Builder().answer(reply, partitions).build();
+    }
+}

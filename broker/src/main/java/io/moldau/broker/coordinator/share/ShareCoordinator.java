@@ -1,0 +1,121 @@
+package io.moldau.broker.coordinator.share;
+
+import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
+import io.moldau.broker.coordinator.runtime.Effect;
+import io.moldau.broker.coordinator.runtime.Gather;
+import io.moldau.broker.coordinator.share.ShareStateApi.Row;
+import io.moldau.common.ApiError;
+import io.moldau.common.Errors;
+import io.moldau.common.time.Time;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.wire.protocol.Message;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Serves the state of share groups that this node coordinates: finds the shard of each partition that a
+/// request names, runs the request in it, and says what to say when the shard is elsewhere or not loaded yet.
+///
+/// Thread-safe; replies come on any thread, often the caller's before the call returns.
+public final class ShareCoordinator implements AutoCloseable {
+
+    /// Lets the log of a partition of [ShareStateTopic#NAME] go.
+    @FunctionalInterface
+    public interface Pruner {
+
+        /// Called inside a shard, so it must hand the work on.
+        ///
+        /// @param offset what is below it is not needed
+        void deleteBefore(int partition, long offset);
+    }
+
+    private final Supplier<MetadataImage> image;
+    private final Time time;
+    private final int defaultPartitions;
+    private final CoordinatorRuntime<ShareStateShard> runtime;
+
+    /// @param defaultPartitions `share.coordinator.state.topic.num.partitions`, for as long as the topic does
+    ///     not exist
+    public ShareCoordinator(
+            ShareCoordinatorConfig config,
+            CoordinatorRuntime.Services services,
+            Supplier<MetadataImage> image,
+            Pruner pruner,
+            int defaultPartitions) {
+        this.image = image;
+        this.time = services.time();
+        this.defaultPartitions = defaultPartitions;
+        this.runtime = new CoordinatorRuntime<>(
+                ShareStateTopic.NAME,
+                partition -> new ShareStateShard(
+                        config,
+                        (topicId, index) -> image.get().topics().partition(topicId, index) != null,
+                        offset -> pruner.deleteBefore(partition, offset)),
+                services);
+    }
+
+    private int statePartition(SharePartitionKey key) {
+        var topic = image.get().topics().topic(ShareStateTopic.NAME);
+        return key.statePartition(
+                topic == null || topic.partitions().isEmpty()
+                        ? defaultPartitions
+                        : topic.partitions().size());
+    }
+
+    /// Serves the request, each of its partitions on its own.
+    public <Q extends Message, P, R extends Message, A> void serve(
+            ShareStateApi<Q, P, R, A> api, Q request, Consumer<? super R> reply) {
+        String group = api.group(request);
+        if (group.isEmpty()) {
+            reply.accept(api.refused(request, new ApiError(Errors.INVALID_REQUEST, "The group id is empty.")));
+            return;
+        }
+        Gather.<Row<P>, Row<A>>all(
+                api.questions(request),
+                (row, answer) -> {
+                    var key = new SharePartitionKey(group, row.topicId(), row.partition());
+                    Consumer<A> told = result -> answer.complete(new Row<>(row.topicId(), row.partition(), result));
+                    runtime.submit(
+                            statePartition(key),
+                            shard -> api.run(shard, key, row.data(), told::accept, time.milliseconds()),
+                            error -> told.accept(api.result(row.partition(), ApiError.of(error))));
+                },
+                rows -> reply.accept(api.answer(rows)));
+    }
+
+    /// How many partitions of groups the shards of this node remember, those that are loaded.
+    public void count(Consumer<Integer> reply) {
+        Gather.<Integer, Integer>all(
+                List.copyOf(runtime.partitions()),
+                (partition, answer) -> runtime.submit(
+                        partition,
+                        shard -> CoordinatorResult.of(new Effect.Answer<>(answer, shard.size())),
+                        error -> answer.complete(0)),
+                counts ->
+                        reply.accept(counts.stream().mapToInt(Integer::intValue).sum()));
+    }
+
+    // ---- metadata ----
+
+    /// This node leads the partition.
+    void elected(int partition, int leaderEpoch) {
+        // Topics may have gone while nobody coordinated.
+        runtime.elected(partition, leaderEpoch, ShareStateShard::forgetDeletedTopics);
+    }
+
+    /// This node leads the partition no longer.
+    void resigned(int partition) {
+        runtime.resigned(partition);
+    }
+
+    /// Some topics are gone.
+    void topicsDeleted() {
+        runtime.submitToAll(ShareStateShard::forgetDeletedTopics);
+    }
+
+    @Override
+    public void close() {
+        runtime.close();
+    }
+}

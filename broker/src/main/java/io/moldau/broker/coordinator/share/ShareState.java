@@ -1,0 +1,81 @@
+package io.moldau.broker.coordinator.share;
+
+import java.util.List;
+
+/// What a share group remembers of one partition.
+///
+/// @param snapshotEpoch counts the snapshots in the log
+/// @param stateEpoch counts the times the group began anew; writes of an earlier one are fenced
+/// @param leaderEpoch of the partition's leader that read the state last
+/// @param highestLeaderEpoch ever; leaders of an earlier one are fenced
+/// @param startOffset below it everything is dealt with; -1 if nobody has said yet
+/// @param deliveryCompleteCount records from the start offset on that are dealt with (KIP-1226); -1 if unknown
+/// @param batches in order, without overlaps
+/// @param createdMs when the last snapshot was written because the state had changed
+/// @param writtenMs when the last snapshot was written
+/// @param updates since the last snapshot
+record ShareState(
+        int snapshotEpoch,
+        int stateEpoch,
+        int leaderEpoch,
+        int highestLeaderEpoch,
+        long startOffset,
+        int deliveryCompleteCount,
+        List<StateBatch> batches,
+        long createdMs,
+        long writtenMs,
+        int updates) {
+
+    static final long NO_OFFSET = -1L;
+    static final int NO_COUNT = -1;
+
+    /// What the partition's leader has to say.
+    ///
+    /// @param leaderEpoch the state's from here on
+    record Progress(int leaderEpoch, long startOffset, int deliveryCompleteCount, List<StateBatch> batches) {}
+
+    /// The same words, as they count here: the start offset does not go back, and how many records are dealt with
+    /// goes with the offset it was counted from.
+    Progress of(Progress said) {
+        int count = said.deliveryCompleteCount();
+        if (said.startOffset() == startOffset) {
+            count = Math.max(count, deliveryCompleteCount);
+        } else if (said.startOffset() < startOffset) {
+            count = deliveryCompleteCount;
+        }
+        return new Progress(said.leaderEpoch(), Math.max(said.startOffset(), startOffset), count, said.batches());
+    }
+
+    /// With an update that was written.
+    ///
+    /// @param said -1 as leader epoch or start offset leaves it
+    ShareState with(Progress said) {
+        long start = said.startOffset() == NO_OFFSET ? startOffset : said.startOffset();
+        return new ShareState(
+                snapshotEpoch,
+                stateEpoch,
+                said.leaderEpoch() < 0 ? leaderEpoch : said.leaderEpoch(),
+                Math.max(highestLeaderEpoch, said.leaderEpoch()),
+                start,
+                said.deliveryCompleteCount(),
+                StateBatch.merge(batches, said.batches(), start),
+                createdMs,
+                writtenMs,
+                updates + 1);
+    }
+
+    /// As the next snapshot has it.
+    ShareState rewritten(long created, long written) {
+        return new ShareState(
+                snapshotEpoch + 1,
+                stateEpoch,
+                leaderEpoch,
+                highestLeaderEpoch,
+                startOffset,
+                deliveryCompleteCount,
+                batches,
+                created,
+                written,
+                0);
+    }
+}

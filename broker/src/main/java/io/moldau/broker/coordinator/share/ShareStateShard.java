@@ -1,0 +1,402 @@
+package io.moldau.broker.coordinator.share;
+
+import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
+import io.moldau.broker.coordinator.runtime.CoordinatorResult;
+import io.moldau.broker.coordinator.runtime.CoordinatorShard;
+import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.StoreErrors;
+import io.moldau.broker.coordinator.runtime.Timeline;
+import io.moldau.broker.coordinator.runtime.TimelineMap;
+import io.moldau.broker.coordinator.runtime.TimerEvent;
+import io.moldau.broker.coordinator.share.ShareState.Progress;
+import io.moldau.broker.coordinator.share.generated.ShareSnapshotKey;
+import io.moldau.broker.coordinator.share.generated.ShareSnapshotValue;
+import io.moldau.broker.coordinator.share.generated.ShareUpdateKey;
+import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
+import io.moldau.common.ApiError;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.wire.message.DeleteShareGroupStateRequestData;
+import io.moldau.wire.message.DeleteShareGroupStateResponseData;
+import io.moldau.wire.message.InitializeShareGroupStateRequestData;
+import io.moldau.wire.message.InitializeShareGroupStateResponseData;
+import io.moldau.wire.message.ReadShareGroupStateRequestData;
+import io.moldau.wire.message.ReadShareGroupStateResponseData;
+import io.moldau.wire.message.ReadShareGroupStateSummaryRequestData;
+import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData;
+import io.moldau.wire.message.WriteShareGroupStateRequestData;
+import io.moldau.wire.message.WriteShareGroupStateResponseData;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The share coordinator for one partition of `__share_group_state`: begins, changes, tells and ends what share
+/// groups remember of partitions, and fences those who speak of an earlier time (KIP-932).
+///
+/// Nobody is answered before everything is committed that his answer rests on.
+final class ShareStateShard implements CoordinatorShard {
+
+    /// Which partitions there are.
+    @FunctionalInterface
+    interface Partitions {
+        boolean exist(Uuid topicId, int partition);
+    }
+
+    private final ShareCoordinatorConfig config;
+    private final Partitions partitions;
+    private final LongConsumer prune;
+    private final Timeline timeline = new Timeline();
+    private final TimelineMap<SharePartitionKey, ShareState> states = new TimelineMap<>(timeline);
+    private final NeededOffsets needed = new NeededOffsets();
+
+    /// Whether anything was written since the last cold snapshots but these.
+    private boolean grown;
+
+    /// @param prune is told below which offset the log is not needed
+    ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
+        this.config = config;
+        this.partitions = partitions;
+        this.prune = prune;
+    }
+
+    /// What is remembered, committed or not.
+    @Nullable
+    ShareState state(SharePartitionKey key) {
+        return states.get(key);
+    }
+
+    int size() {
+        return states.size();
+    }
+
+    // ---- requests ----
+
+    /// Begins the state, or begins it anew.
+    CoordinatorResult initialize(
+            SharePartitionKey key,
+            InitializeShareGroupStateRequestData.PartitionData question,
+            Reply<InitializeShareGroupStateResponseData.PartitionResult> reply,
+            long nowMs) {
+        var state = states.get(key);
+        var refusal = ApiError.NONE;
+        if (key.partition() < 0) {
+            refusal = negative("partition", key.partition());
+        } else if (question.stateEpoch() < 0) {
+            refusal = negative("state epoch", question.stateEpoch());
+        } else if (state != null && state.stateEpoch() > question.stateEpoch()) {
+            refusal = fenced(state, question.stateEpoch());
+        } else if (!partitions.exist(key.topicId(), key.partition())) {
+            refusal = unknown(key);
+        } else if (state == null && states.size() >= config.maxStates()) {
+            refusal = new ApiError(
+                    Errors.COORDINATOR_NOT_AVAILABLE,
+                    "This coordinator remembers as many partitions of share groups as it may, " + config.maxStates()
+                            + ". Delete groups that are not used.");
+        }
+        var api = ShareStateApi.INITIALIZE;
+        if (refusal.isFailure()) {
+            return answer(api, key, reply, api.result(key.partition(), refusal), null);
+        }
+        var fresh = new ShareState(
+                state == null ? 0 : state.snapshotEpoch() + 1,
+                question.stateEpoch(),
+                0,
+                0,
+                question.startOffset(),
+                question.startOffset() == ShareState.NO_OFFSET ? ShareState.NO_COUNT : 0,
+                List.of(),
+                nowMs,
+                nowMs,
+                0);
+        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), ShareRecords.snapshot(key, fresh));
+    }
+
+    /// Takes down what became of records.
+    CoordinatorResult write(
+            SharePartitionKey key,
+            WriteShareGroupStateRequestData.PartitionData question,
+            Reply<WriteShareGroupStateResponseData.PartitionResult> reply,
+            long nowMs) {
+        var api = ShareStateApi.WRITE;
+        var state = states.get(key);
+        var refusal = refusal(key, question.leaderEpoch(), question.stateEpoch());
+        if (!refusal.isFailure()
+                && question.stateBatches().stream().anyMatch(it -> it.lastOffset() < it.firstOffset())) {
+            refusal = new ApiError(Errors.INVALID_REQUEST, "A state batch ends before it begins.");
+        }
+        if (state == null || refusal.isFailure()) {
+            return answer(api, key, reply, api.result(key.partition(), refusal), null);
+        }
+        var batches = question.stateBatches().stream()
+                .map(it -> new StateBatch(it.firstOffset(), it.lastOffset(), it.deliveryState(), it.deliveryCount()))
+                .toList();
+        var progress =
+                new Progress(state.leaderEpoch(), question.startOffset(), question.deliveryCompleteCount(), batches);
+        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), record(key, state, progress, nowMs));
+    }
+
+    /// Tells the state to the leader of the partition. From here on leaders of earlier epochs are fenced.
+    CoordinatorResult read(
+            SharePartitionKey key,
+            ReadShareGroupStateRequestData.PartitionData question,
+            Reply<ReadShareGroupStateResponseData.PartitionResult> reply,
+            long nowMs) {
+        var api = ShareStateApi.READ;
+        var state = states.get(key);
+        var refusal = refusal(key, question.leaderEpoch(), Integer.MAX_VALUE);
+        if (state == null || refusal.isFailure()) {
+            return answer(api, key, reply, api.result(key.partition(), refusal), null);
+        }
+        var told = new ReadShareGroupStateResponseData.PartitionResult()
+                .setPartition(key.partition())
+                .setStateEpoch(state.stateEpoch())
+                .setStartOffset(state.startOffset())
+                .setStateBatches(state.batches().stream()
+                        .map(batch -> new ReadShareGroupStateResponseData.StateBatch()
+                                .setFirstOffset(batch.first())
+                                .setLastOffset(batch.last())
+                                .setDeliveryState(batch.state())
+                                .setDeliveryCount(batch.deliveries()))
+                        .toList());
+        var record = state.highestLeaderEpoch() == question.leaderEpoch()
+                ? null
+                : record(
+                        key,
+                        state,
+                        new Progress(
+                                question.leaderEpoch(), state.startOffset(), state.deliveryCompleteCount(), List.of()),
+                        nowMs);
+        return answer(api, key, reply, told, record);
+    }
+
+    /// Tells how far the group is, to whoever asks.
+    CoordinatorResult summary(
+            SharePartitionKey key,
+            ReadShareGroupStateSummaryRequestData.PartitionData question,
+            Reply<ReadShareGroupStateSummaryResponseData.PartitionResult> reply,
+            long nowMs) {
+        var api = ShareStateApi.SUMMARY;
+        var refusal = unknownPartition(key);
+        if (refusal.isFailure()) {
+            return answer(api, key, reply, api.result(key.partition(), refusal), null);
+        }
+        var state = states.get(key);
+        var told = new ReadShareGroupStateSummaryResponseData.PartitionResult().setPartition(key.partition());
+        if (state == null) {
+            told.setStartOffset(ShareState.NO_OFFSET);
+        } else {
+            told.setStateEpoch(state.stateEpoch())
+                    .setLeaderEpoch(state.leaderEpoch())
+                    .setStartOffset(state.startOffset())
+                    .setDeliveryCompleteCount(state.deliveryCompleteCount());
+        }
+        return answer(api, key, reply, told, null);
+    }
+
+    /// Ends the state. One that is not there has ended.
+    CoordinatorResult delete(
+            SharePartitionKey key,
+            DeleteShareGroupStateRequestData.PartitionData question,
+            Reply<DeleteShareGroupStateResponseData.PartitionResult> reply,
+            long nowMs) {
+        var api = ShareStateApi.DELETE;
+        var refusal = unknownPartition(key);
+        return answer(
+                api,
+                key,
+                reply,
+                api.result(key.partition(), refusal),
+                refusal.isFailure() || !states.containsKey(key) ? null : ShareRecords.tombstone(key));
+    }
+
+    /// An update, or a snapshot when there were updates enough.
+    private CoordinatorRecord record(SharePartitionKey key, ShareState state, Progress said, long nowMs) {
+        var progress = state.of(said);
+        if (state.updates() < config.updatesPerSnapshot()) {
+            return ShareRecords.update(
+                    key,
+                    state.snapshotEpoch(),
+                    new Progress(
+                            progress.leaderEpoch(),
+                            progress.startOffset(),
+                            progress.deliveryCompleteCount(),
+                            StateBatch.merge(List.of(), progress.batches(), progress.startOffset())));
+        }
+        return ShareRecords.snapshot(key, state.with(progress).rewritten(nowMs, nowMs));
+    }
+
+    private static <A> CoordinatorResult answer(
+            ShareStateApi<?, ?, ?, A> api,
+            SharePartitionKey key,
+            Reply<A> reply,
+            A answer,
+            @Nullable CoordinatorRecord record) {
+        var out = new CoordinatorResult.Builder();
+        if (record != null) {
+            out.write(record);
+        }
+        return out.then(Completion.answer(
+                        reply, answer, error -> api.result(key.partition(), ApiError.of(StoreErrors.told(error)))))
+                .build();
+    }
+
+    // ---- refusals ----
+
+    /// Why a leader of this epoch may not use the state.
+    private ApiError refusal(SharePartitionKey key, int leaderEpoch, int stateEpoch) {
+        if (key.partition() < 0) {
+            return negative("partition", key.partition());
+        }
+        if (leaderEpoch < 0) {
+            return negative("leader epoch", leaderEpoch);
+        }
+        if (stateEpoch < 0) {
+            return negative("state epoch", stateEpoch);
+        }
+        var state = states.get(key);
+        if (state == null) {
+            return new ApiError(
+                    Errors.INVALID_REQUEST, "The state of " + key + " was not initialized, so there is none to use.");
+        }
+        if (state.highestLeaderEpoch() > leaderEpoch) {
+            return new ApiError(
+                    Errors.FENCED_LEADER_EPOCH,
+                    "A leader of epoch " + state.highestLeaderEpoch() + " has read the state since, this one is of "
+                            + leaderEpoch + ".");
+        }
+        if (state.stateEpoch() > stateEpoch) {
+            return fenced(state, stateEpoch);
+        }
+        return unknownPartition(key);
+    }
+
+    private ApiError unknownPartition(SharePartitionKey key) {
+        if (key.partition() < 0) {
+            return negative("partition", key.partition());
+        }
+        return partitions.exist(key.topicId(), key.partition()) ? ApiError.NONE : unknown(key);
+    }
+
+    private static ApiError unknown(SharePartitionKey key) {
+        return new ApiError(
+                Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                "There is no partition " + key.partition() + " of a topic with the id " + key.topicId() + ".");
+    }
+
+    private static ApiError fenced(ShareState state, int stateEpoch) {
+        return new ApiError(
+                Errors.FENCED_STATE_EPOCH,
+                "The state was begun anew in epoch " + state.stateEpoch() + ", the request is of " + stateEpoch + ".");
+    }
+
+    private static ApiError negative(String what, int value) {
+        return new ApiError(Errors.INVALID_REQUEST, "The " + what + " is " + value + ", and must not be negative.");
+    }
+
+    // ---- upkeep ----
+
+    /// Ends what is remembered of topics that are gone.
+    CoordinatorResult forgetDeletedTopics() {
+        var out = new CoordinatorResult.Builder().splittable();
+        for (var entry : states.entries()) {
+            var key = entry.getKey();
+            if (!partitions.exist(key.topicId(), key.partition())) {
+                out.write(ShareRecords.tombstone(key));
+            }
+        }
+        return out.build();
+    }
+
+    /// Snapshots that are old hold the log: written anew, they let it go. Where nothing else was written there is
+    /// nothing to gain, so a shard that is not used stays silent.
+    private CoordinatorResult snapshotCold(long nowMs) {
+        var out = new CoordinatorResult.Builder()
+                .splittable()
+                .schedule(ShareTimer.COLD_SNAPSHOTS, config.coldSnapshotIntervalMs());
+        if (grown) {
+            grown = false;
+            for (var entry : states.entries()) {
+                var state = entry.getValue();
+                if (nowMs - state.writtenMs() >= config.coldSnapshotIntervalMs()) {
+                    out.write(ShareRecords.snapshot(entry.getKey(), state.rewritten(state.createdMs(), nowMs)));
+                }
+            }
+        }
+        return out.build();
+    }
+
+    @Override
+    public CoordinatorResult onTimer(TimerEvent event, long nowMs) {
+        return switch ((ShareTimer) event) {
+            case COLD_SNAPSHOTS -> snapshotCold(nowMs);
+            case PRUNE -> {
+                prune.accept(needed.oldest());
+                yield new CoordinatorResult.Builder()
+                        .schedule(ShareTimer.PRUNE, config.pruneIntervalMs())
+                        .build();
+            }
+        };
+    }
+
+    // ---- the log ----
+
+    @Override
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    @Override
+    public void replay(long producerId, short producerEpoch, CoordinatorRecord record) {
+        switch (record.key()) {
+            case ShareSnapshotKey snapshot -> {
+                var key = ShareRecords.key(snapshot);
+                var value = (ShareSnapshotValue) record.value();
+                needed.written(timeline.sequence(), key, value == null);
+                if (value == null) {
+                    states.remove(key);
+                    grown = true;
+                } else {
+                    states.put(key, ShareRecords.state(value, states.get(key)));
+                    grown |= value.createTimestamp() == value.writeTimestamp();
+                }
+            }
+            case ShareUpdateKey update -> {
+                var key = ShareRecords.key(update);
+                var value = (ShareUpdateValue) record.value();
+                if (value != null) {
+                    var before = states.get(key);
+                    if (before == null) {
+                        needed.written(timeline.sequence(), key, false);
+                    }
+                    states.put(key, ShareRecords.state(value, before));
+                }
+                grown = true;
+            }
+            default -> throw new IllegalStateException("a record of type " + record.type() + " is none of ours");
+        }
+    }
+
+    @Override
+    public void replayEndTransaction(long producerId, short producerEpoch, boolean committed) {
+        // Nobody writes states in transactions.
+    }
+
+    @Override
+    public void onCommitted(long sequence, long firstOffset) {
+        needed.committed(sequence, firstOffset);
+    }
+
+    @Override
+    public CoordinatorResult onLoaded(long nowMs) {
+        return new CoordinatorResult.Builder()
+                .schedule(ShareTimer.COLD_SNAPSHOTS, config.coldSnapshotIntervalMs())
+                .schedule(ShareTimer.PRUNE, config.pruneIntervalMs())
+                .build();
+    }
+
+    @Override
+    public CoordinatorResult onUnloaded(Errors error) {
+        return CoordinatorResult.NOTHING;
+    }
+}

@@ -1,0 +1,212 @@
+package io.moldau.broker.net;
+
+import io.netty.buffer.ByteBuf;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Cuts what one connection receives into frames: a length, and so many bytes.
+///
+/// Whole frames are served where they were received. One that has only begun gets a buffer of its own, which the socket
+/// goes on to fill ([ReceiveAllocator]) and whose capacity is reserved in the connection's memory.
+///
+/// Owned by the connection's event loop.
+final class FrameReceiver {
+
+    /// What there is to do next.
+    enum Next {
+        /// A whole frame is there, to be [taken][#take].
+        FRAME,
+        /// More has to come first.
+        INCOMPLETE,
+        /// There is no memory to receive the rest of a frame.
+        NO_MEMORY,
+        /// The length is no length of a request: [#complaint] says why.
+        BAD_LENGTH
+    }
+
+    static final int LENGTH_BYTES = 4;
+
+    /// A frame of this size is received into one buffer at once; a larger one grows by doubling as its bytes come,
+    /// so that a length alone cannot claim memory.
+    private static final int EAGER_FRAME_BYTES = 4 * 1024 * 1024;
+
+    /// A stranger's frame is received in smaller steps.
+    private static final int STRANGERS_EAGER_BYTES = 4096;
+
+    private final ReceiveAllocator receive;
+    private final ConnectionMemory memory;
+    private final NetworkConfig config;
+
+    /// The frame being received: starts with its length, writer index behind what has come. Its capacity is
+    /// reserved.
+    private @Nullable ByteBuf unfinished;
+
+    /// Bytes being served, or left over when a bound stopped that.
+    private @Nullable ByteBuf unparsed;
+
+    /// Of the frame that was looked at last.
+    private int length;
+
+    FrameReceiver(ReceiveAllocator receive, ConnectionMemory memory, NetworkConfig config) {
+        this.receive = receive;
+        this.memory = memory;
+        this.config = config;
+    }
+
+    // --- in ---
+
+    /// Whether these bytes were received into the buffer of the frame that has begun.
+    boolean isUnfinished(ByteBuf buffer) {
+        return buffer == unfinished;
+    }
+
+    /// The socket has put more bytes into the buffer of the frame that has begun.
+    ///
+    /// @return whether [#next] has something to look at
+    boolean continued(ByteBuf buffer) {
+        buffer.release(); // the reference the allocator took for this read; the frame's own one remains
+        return finish(buffer);
+    }
+
+    /// Adds bytes that were received elsewhere to the frame that has begun, as many as belong to it.
+    ///
+    /// @return whether [#next] has something to look at, before the rest is added
+    boolean fillFrom(ByteBuf buffer) {
+        ByteBuf frame = unfinished;
+        if (frame == null || !buffer.isReadable()) {
+            return false;
+        }
+        frame.writeBytes(buffer, Math.min(frame.writableBytes(), buffer.readableBytes()));
+        return finish(frame);
+    }
+
+    private boolean finish(ByteBuf frame) {
+        if (frame.isWritable() && !beginsWithWholeFrame(frame)) {
+            return false;
+        }
+        unparsed = takeUnfinished();
+        return true;
+    }
+
+    private static boolean beginsWithWholeFrame(ByteBuf buffer) {
+        return buffer.readableBytes() >= LENGTH_BYTES
+                && buffer.readableBytes() - LENGTH_BYTES >= buffer.getInt(buffer.readerIndex());
+    }
+
+    private ByteBuf takeUnfinished() {
+        ByteBuf frame = Objects.requireNonNull(unfinished);
+        unfinished = null;
+        receive.continueInto(null);
+        memory.release(frame.capacity());
+        return frame;
+    }
+
+    /// Takes bytes over, to be parsed where they are, behind those that are still to be parsed.
+    void add(ByteBuf buffer) {
+        if (!buffer.isReadable()) {
+            buffer.release();
+        } else {
+            unparsed = unparsed == null ? buffer : join(unparsed, buffer);
+        }
+    }
+
+    private static ByteBuf join(ByteBuf first, ByteBuf second) {
+        ByteBuf joined = first.alloc().directBuffer(first.readableBytes() + second.readableBytes());
+        joined.writeBytes(first).writeBytes(second);
+        first.release();
+        second.release();
+        return joined;
+    }
+
+    // --- out ---
+
+    /// Whether there are bytes that [#next] has not looked at, or could not go on with.
+    boolean hasUnparsed() {
+        return unparsed != null && unparsed.isReadable();
+    }
+
+    /// The frame that has begun and is being received, null if there is none.
+    @Nullable
+    ByteBuf unfinished() {
+        return unfinished;
+    }
+
+    /// Looks at what has come. What is left behind the last whole frame becomes the unfinished frame.
+    ///
+    /// @param least the length of the shortest frame
+    Next next(int least) {
+        ByteBuf buffer = unparsed;
+        if (buffer == null) {
+            return Next.INCOMPLETE;
+        }
+        if (buffer.readableBytes() < LENGTH_BYTES) {
+            return buffer.isReadable() ? receiveRest(buffer, ReceiveAllocator.SMALL_BYTES) : parsed(buffer);
+        }
+        length = buffer.getInt(buffer.readerIndex());
+        if (length < least || length > mostBytes()) {
+            return Next.BAD_LENGTH;
+        }
+        return buffer.readableBytes() < LENGTH_BYTES + length ? receiveRest(buffer, LENGTH_BYTES + length) : Next.FRAME;
+    }
+
+    private int mostBytes() {
+        return memory.isStrangers() ? config.strangers().requestMaxBytes() : config.requestMaxBytes();
+    }
+
+    /// Copies the beginning of a frame to a buffer of its own, which the next reads fill.
+    private Next receiveRest(ByteBuf buffer, int needed) {
+        int eager = memory.isStrangers() ? STRANGERS_EAGER_BYTES : EAGER_FRAME_BYTES;
+        int capacity = Math.min(needed, Math.max(eager, 2 * buffer.readableBytes()));
+        if (!memory.tryReserve(capacity)) {
+            return Next.NO_MEMORY;
+        }
+        ByteBuf frame = buffer.alloc().directBuffer(capacity, capacity);
+        frame.writeBytes(buffer);
+        unfinished = frame;
+        receive.continueInto(frame);
+        return parsed(buffer);
+    }
+
+    private Next parsed(ByteBuf buffer) {
+        unparsed = null;
+        buffer.release();
+        return Next.INCOMPLETE;
+    }
+
+    /// What is wrong with the length that was looked at last.
+    String complaint() {
+        return "a frame of " + length + " bytes, "
+                + (memory.isStrangers() ? "sasl.server.max.receive.size" : "socket.request.max.bytes") + " is "
+                + mostBytes() + ForeignProtocol.hint(length);
+    }
+
+    /// How long the frame is that [#next] has found, without the length itself.
+    int length() {
+        return length;
+    }
+
+    /// Goes on behind the frame that [#next] has found.
+    ///
+    /// @return the buffer with the frame, which ends at its reader index
+    ByteBuf take() {
+        ByteBuf buffer = Objects.requireNonNull(unparsed);
+        buffer.skipBytes(LENGTH_BYTES + length);
+        return buffer;
+    }
+
+    /// Gives up what has not been parsed.
+    void dropUnparsed() {
+        if (unparsed != null) {
+            unparsed.release();
+            unparsed = null;
+        }
+    }
+
+    /// Gives everything back.
+    void close() {
+        if (unfinished != null) {
+            takeUnfinished().release();
+        }
+        dropUnparsed();
+    }
+}

@@ -1,0 +1,131 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has replicas copied anew whose log is so damaged that it cannot be opened.
+///
+/// A member of the ISR counts as having every committed record, whatever became of its files. So the controller
+/// hears of the loss first, in the form it has for a failed log directory (KIP-858): the replica leads no more, is
+/// not in sync and no eligible leader (KIP-966). When the metadata says so its files are set aside, and it begins
+/// again with nothing, as a follower. The controller takes it back into the ISR only when it has told its
+/// directory, which it does when it has caught up. The last copy that is in sync is never given up.
+///
+/// [#look] is called by one thread from time to time. The rest is done on the metadata loader's.
+public final class LogRenewal {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
+
+    /// What there is to do for a replica without a usable log.
+    enum Step {
+        /// Nobody else is known to have all records: a person has to restore the files.
+        KEEP,
+        /// The controller still counts on it.
+        GIVE_UP_ROLE,
+        /// There is no leader to copy from now.
+        WAIT,
+        BEGIN_AGAIN;
+
+        /// @param active whether a broker may lead
+        static Step of(PartitionRegistration partition, int localId, IntPredicate active) {
+            boolean othersHaveAll = partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
+            if (!othersHaveAll) {
+                return KEEP;
+            }
+            if (!partition.directory(localId).equals(PartitionRegistration.LOST)
+                    || partition.isr().contains(localId)
+                    || partition.elr().contains(localId)) {
+                return GIVE_UP_ROLE;
+            }
+            return partition.leader() != localId && active.test(partition.leader()) ? BEGIN_AGAIN : WAIT;
+        }
+    }
+
+    private final LogDirs logs;
+    private final PartitionRegistry partitions;
+    private final DirectoryAssignments assignments;
+    private final RecoveryGate gate;
+    private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> copying = ConcurrentHashMap.newKeySet();
+
+    public LogRenewal(LogDirs logs, PartitionRegistry partitions, DirectoryAssignments assignments, RecoveryGate gate) {
+        this.logs = logs;
+        this.partitions = partitions;
+        this.assignments = assignments;
+        this.gate = gate;
+    }
+
+    /// Goes one step on with each such replica.
+    public void look() {
+        for (PartitionLog log : logs.logs()) {
+            if (log.refusal() != null) {
+                renew(log);
+            }
+        }
+        for (TopicPartition partition : copying) {
+            if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
+                continue;
+            }
+            copying.remove(partition);
+            LOG.info("A replica with a damaged log has been copied again partition={}", partition);
+            assignments.found(partition);
+        }
+    }
+
+    private void renew(PartitionLog log) {
+        TopicPartition partition = log.topicPartition();
+        switch (step(partition)) {
+            case KEEP -> {
+                PartitionRegistration registration = partitions.registration(partition);
+                if (registration != null
+                        && !registration.directory(partitions.localId()).equals(PartitionRegistration.LOST)) {
+                    // What was to be given up was not.
+                    assignments.found(partition);
+                }
+                if (told.add(partition)) {
+                    LOG.error(
+                            "A damaged log stays offline, as no other replica is in sync partition={} reason={}",
+                            partition,
+                            String.valueOf(log.refusal()));
+                }
+            }
+            case GIVE_UP_ROLE -> {
+                told.remove(partition);
+                assignments.lostLog(partition);
+            }
+            case WAIT -> {}
+            case BEGIN_AGAIN -> gate.again(partition, () -> beginAgain(log));
+        }
+    }
+
+    private Step step(TopicPartition partition) {
+        PartitionRegistration registration = partitions.registration(partition);
+        return registration == null || !registration.replicas().contains(partitions.localId())
+                ? Step.WAIT
+                : Step.of(registration, partitions.localId(), partitions.image().cluster()::isActive);
+    }
+
+    /// On the metadata loader's thread, so that nothing changes meanwhile.
+    private boolean beginAgain(PartitionLog log) {
+        TopicPartition partition = log.topicPartition();
+        if (logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
+            return false;
+        }
+        LOG.warn(
+                "Setting a damaged log aside, to copy it from the leader partition={} reason={}",
+                partition,
+                String.valueOf(log.refusal()));
+        assignments.lostLog(partition);
+        partitions.forget(partition);
+        logs.setAsideDamaged(partition);
+        copying.add(partition);
+        return true;
+    }
+}

@@ -1,0 +1,70 @@
+package io.moldau.broker.share;
+
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Header;
+import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Letters as a record batch. What each is about is in its headers, as Kafka names them (KIP-1191).
+///
+/// @param lastOffset of the last record that has its letter in here
+record DeadLetterBatch(ByteBuffer bytes, long lastOffset) {
+
+    /// About what a record takes besides key, value and headers.
+    private static final int RECORD_BYTES = 32;
+
+    /// Where the records come from.
+    record Origin(String groupId, String topic, int partition) {}
+
+    /// Letters for the records from `firstOffset` on, one at least, and no more than fit.
+    ///
+    /// @param originals by offset; a letter without one has headers only
+    static DeadLetterBatch of(
+            Origin origin, DeadRecords dead, long firstOffset, Map<Long, Record> originals, int maxBytes, long nowMs) {
+        var batch = new BatchBuilder();
+        long size = RecordBatch.HEADER_SIZE;
+        long offset = firstOffset;
+        for (; offset <= dead.last(); offset++) {
+            Record original = originals.get(offset);
+            List<Header> headers = headers(origin, dead, offset);
+            ByteBuffer key = original == null ? null : original.key();
+            ByteBuffer value = original == null ? null : original.value();
+            size += RECORD_BYTES + sizeOf(key) + sizeOf(value);
+            for (Header header : headers) {
+                size += header.key().length() + sizeOf(header.value()) + 4;
+            }
+            if (size > maxBytes && offset > firstOffset) {
+                break;
+            }
+            batch.appendAt(offset - firstOffset, nowMs, key, value, headers);
+        }
+        return new DeadLetterBatch(batch.build(), offset - 1);
+    }
+
+    private static int sizeOf(@Nullable ByteBuffer bytes) {
+        return bytes == null ? 0 : bytes.remaining();
+    }
+
+    private static List<Header> headers(Origin origin, DeadRecords dead, long offset) {
+        var headers = new ArrayList<Header>();
+        headers.add(header("topic", origin.topic()));
+        headers.add(header("partition", Integer.toString(origin.partition())));
+        headers.add(header("offset", Long.toString(offset)));
+        headers.add(header("group", origin.groupId()));
+        headers.add(header("delivery.count", Integer.toString(dead.deliveryCount())));
+        headers.add(header(
+                "message",
+                dead.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."));
+        return headers;
+    }
+
+    private static Header header(String name, String value) {
+        return Header.of("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,324 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.peer.BrokerRequests;
+import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRead;
+import io.moldau.broker.replica.RecordParts;
+import io.moldau.common.ApiError;
+import io.moldau.common.Errors;
+import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
+import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
+import io.moldau.wire.message.ProduceResponseData;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.FileRecords;
+import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.RecordBytes;
+import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatches;
+import io.moldau.wire.record.RecordCursor;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Dead letters in the topic that a group names (KIP-1191), produced to its leaders as any client would. A letter that
+/// cannot be written after five tries is given up, and the log says so.
+///
+/// Any thread; all work is done on background threads.
+public final class DeadLetterTopic implements DeadLetters {
+
+    /// @param brokers reaches every broker, this one too
+    /// @param creator makes a topic of that name, for letters, until a deadline on the monotonic clock
+    /// @param background may wait for the disk
+    public record Services(
+            BrokerRequests brokers,
+            Supplier<MetadataImage> image,
+            DeadLetterSettings settings,
+            BiFunction<String, Long, CompletableFuture<ApiError>> creator,
+            Time time,
+            Timer timer,
+            Executor background) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopic.class);
+
+    /// The newest that names topics by their names.
+    private static final short PRODUCE_VERSION = 12;
+
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int TRIES = 5;
+    private static final long FIRST_PAUSE_MS = 1_000;
+
+    /// So much of a log is read at a time for the sake of letters.
+    private static final int READ_BYTES = 1 << 20;
+
+    private final Services services;
+
+    public DeadLetterTopic(Services services) {
+        this.services = services;
+    }
+
+    @Override
+    public boolean isWanted(String groupId) {
+        return !services.settings().topic(groupId).isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<Void> write(String groupId, Partition from, List<DeadRecords> records) {
+        var mail = new Mail(groupId, from, records);
+        services.background().execute(mail::step);
+        return mail.done;
+    }
+
+    /// Why a topic must not have a group's letters; empty if it may.
+    static String unfit(String topic, boolean exists, DeadLetterSettings settings) {
+        if (topic.startsWith("__")) {
+            return "a topic for dead letters must not have a name that begins with __";
+        }
+        if (!topic.startsWith(settings.namePrefix())) {
+            return "its name must begin with '" + settings.namePrefix()
+                    + "' (errors.deadletterqueue.topic.name.prefix)";
+        }
+        if (exists && !settings.accepts(topic)) {
+            return "it does not accept them: set errors.deadletterqueue.group.enable=true for the topic";
+        }
+        return exists || settings.createsTopics()
+                ? ""
+                : "it does not exist; create it, or set errors.deadletterqueue.auto.create.topics.enable=true";
+    }
+
+    /// The letters for one change, written one batch after the other. One thread at a time.
+    private final class Mail {
+
+        private final String groupId;
+        private final Partition from;
+        private final Queue<DeadRecords> left;
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private long next;
+        private int tries;
+
+        Mail(String groupId, Partition from, List<DeadRecords> records) {
+            this.groupId = groupId;
+            this.from = from;
+            this.left = new ArrayDeque<>(records);
+            this.next = records.isEmpty() ? 0 : records.getFirst().first();
+        }
+
+        /// On a background thread.
+        void step() {
+            try {
+                DeadRecords dead = left.peek();
+                if (dead == null) {
+                    done.complete(null);
+                    return;
+                }
+                String topic = services.settings().topic(groupId);
+                TopicImage image = services.image().get().topics().topic(topic);
+                String unfit = topic.isEmpty()
+                        ? "the group names no topic any more (errors.deadletterqueue.topic.name)"
+                        : unfit(topic, image != null, services.settings());
+                if (!unfit.isEmpty()) {
+                    giveUp(topic, unfit);
+                } else if (image == null) {
+                    create(topic);
+                } else {
+                    send(topic, image, dead);
+                }
+            } catch (RuntimeException e) {
+                LOG.error("Dead letters failed group={} partition={}", groupId, from.topicPartition(), e);
+                done.complete(null);
+            }
+        }
+
+        private void create(String topic) {
+            long deadline = services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+            services.creator().apply(topic, deadline).thenAccept(error -> {
+                if (error.isFailure()) {
+                    tryAgain(topic, "it cannot be created: " + error);
+                } else {
+                    services.background().execute(this::step);
+                }
+            });
+        }
+
+        private void send(String topic, TopicImage image, DeadRecords dead) {
+            int partition =
+                    from.topicPartition().partition() % image.partitions().size();
+            PartitionRegistration registration = image.partition(partition);
+            if (registration == null || !registration.hasLeader()) {
+                tryAgain(topic, "partition " + partition + " has no leader");
+                return;
+            }
+            Originals originals = services.settings().copiesRecords(groupId)
+                    ? originals(next, dead.last())
+                    : new Originals(Map.of(), dead.last());
+            DeadLetterBatch batch = DeadLetterBatch.of(
+                    new DeadLetterBatch.Origin(
+                            groupId,
+                            from.topicPartition().topic(),
+                            from.topicPartition().partition()),
+                    new DeadRecords(dead.first(), originals.upTo(), dead.deliveryCount(), dead.rejected()),
+                    next,
+                    originals.records(),
+                    services.settings().maxMessageBytes(topic),
+                    services.time().milliseconds());
+            var request = new ProduceRequestData()
+                    .setAcks((short) -1)
+                    .setTimeoutMs(TIMEOUT_MS)
+                    .setTopicData(List.of(new TopicProduceData()
+                            .setName(topic)
+                            .setPartitionData(List.of(new PartitionProduceData()
+                                    .setIndex(partition)
+                                    .setRecords(HeapRecords.of(batch.bytes()))))));
+            services.brokers()
+                    .send(registration.leader(), PRODUCE_VERSION, request, ProduceResponseData.class, 2L * TIMEOUT_MS)
+                    .whenComplete((response, failure) -> answered(topic, dead, batch, response, failure));
+        }
+
+        private void answered(
+                String topic,
+                DeadRecords dead,
+                DeadLetterBatch batch,
+                @Nullable ProduceResponseData response,
+                @Nullable Throwable failure) {
+            if (response == null) {
+                tryAgain(topic, String.valueOf(Objects.requireNonNull(failure).getMessage()));
+                return;
+            }
+            var result = response.responses().getFirst().partitionResponses().getFirst();
+            if (result.errorCode() != Errors.NONE.code()) {
+                tryAgain(topic, Errors.forCode(result.errorCode()) + " " + result.errorMessage());
+                return;
+            }
+            tries = 0;
+            next = batch.lastOffset() + 1;
+            if (next > dead.last()) {
+                left.remove();
+                DeadRecords following = left.peek();
+                next = following == null ? next : following.first();
+            }
+            services.background().execute(this::step);
+        }
+
+        private void tryAgain(String topic, String reason) {
+            if (++tries >= TRIES) {
+                giveUp(topic, reason);
+                return;
+            }
+            long pauseMs = FIRST_PAUSE_MS << (tries - 1);
+            services.timer()
+                    .schedule(
+                            services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(pauseMs),
+                            () -> services.background().execute(this::step));
+        }
+
+        private void giveUp(String topic, String reason) {
+            LOG.warn(
+                    "Records are given up without dead letters group={} partition={} firstOffset={} topic={}: {}",
+                    groupId,
+                    from.topicPartition(),
+                    next,
+                    topic,
+                    reason);
+            done.complete(null);
+        }
+
+        /// As far as one read gives them. One that is not in the log any more gets its letter without it.
+        private Originals originals(long first, long last) {
+            var found = new HashMap<Long, Record>();
+            long upTo = first;
+            if (from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true)
+                    instanceof PartitionRead.Data data) {
+                try {
+                    upTo = Math.clamp(collect(data.records(), first, last, found), first, last);
+                } catch (IOException | MalformedMessageException e) {
+                    LOG.warn(
+                            "Dead letters without their records partition={}: {}",
+                            from.topicPartition(),
+                            e.getMessage());
+                }
+            }
+            return new Originals(found, upTo);
+        }
+    }
+
+    /// @param records by offset
+    /// @param upTo the last offset that was looked at
+    private record Originals(Map<Long, Record> records, long upTo) {}
+
+    /// @return the last offset of the last batch, -1 if there is none
+    private static long collect(RecordBytes records, long first, long last, Map<Long, Record> found)
+            throws IOException {
+        return switch (records) {
+            case RecordParts several -> {
+                long end = -1;
+                for (RecordBytes part : several.parts()) {
+                    end = Math.max(end, collect(part, first, last, found));
+                }
+                yield end;
+            }
+            case BufferRecords inMemory -> {
+                // What is found outlives the reference.
+                ByteBuffer copy = ByteBuffer.allocate(inMemory.sizeInBytes());
+                copy.put(inMemory.buffer()).flip();
+                inMemory.release();
+                yield collect(copy, first, last, found);
+            }
+            case FileRecords inFile -> {
+                try {
+                    yield collect(load(inFile), first, last, found);
+                } finally {
+                    inFile.release();
+                }
+            }
+            default -> throw new IllegalArgumentException("cannot read records of " + records.getClass());
+        };
+    }
+
+    private static ByteBuffer load(FileRecords file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(file.sizeInBytes());
+        while (bytes.hasRemaining()) {
+            if (file.channel().read(bytes, file.position() + bytes.position()) < 0) {
+                throw new EOFException("a segment ends before its records do");
+            }
+        }
+        return bytes.flip();
+    }
+
+    private static long collect(ByteBuffer batches, long first, long last, Map<Long, Record> found) {
+        long end = -1;
+        var walk = new RecordBatches(batches);
+        while (walk.next() && walk.batch().baseOffset() <= last) {
+            end = walk.batch().lastOffset();
+            try (RecordCursor cursor = walk.batch().cursor(DecompressionLimits.DEFAULT)) {
+                while (cursor.next()) {
+                    if (cursor.offset() >= first && cursor.offset() <= last) {
+                        found.put(cursor.offset(), cursor.record());
+                    }
+                }
+            }
+        }
+        return end;
+    }
+}

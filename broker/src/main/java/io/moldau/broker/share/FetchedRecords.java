@@ -1,0 +1,132 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.replica.RecordParts;
+import io.moldau.log.AbortedTransaction;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.RecordBytes;
+import io.moldau.wire.record.ControlRecord;
+import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import io.moldau.wire.record.RecordCursor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Records in memory that were read for a share group, and where their batches lie. Holds their references.
+public final class FetchedRecords {
+
+    private final List<BufferRecords> parts;
+    private final FetchedBatches batches;
+
+    private FetchedRecords(List<BufferRecords> parts, FetchedBatches batches) {
+        this.parts = parts;
+        this.batches = batches;
+    }
+
+    /// @param records in memory, at least one whole batch; their references pass on. A read may end inside a batch,
+    /// which
+    ///     comes with the next one
+    /// @param aborted transactions whose records the group must not see
+    /// @throws MalformedMessageException if they are damaged
+    public static FetchedRecords of(RecordBytes records, List<AbortedTransaction> aborted) {
+        List<BufferRecords> parts = switch (records) {
+            case BufferRecords one -> List.of(one);
+            case RecordParts several ->
+                several.parts().stream().map(BufferRecords.class::cast).toList();
+            default -> throw new IllegalArgumentException("not in memory: " + records.getClass());
+        };
+        var scan = new AbortedScan(aborted);
+        var found = new ArrayList<FetchedBatches.Batch>();
+        for (BufferRecords part : parts) {
+            var walk = new RecordBatches(part.buffer());
+            while (isWhole(walk)) {
+                RecordBatch batch = walk.batch();
+                found.add(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), scan.hides(batch)));
+            }
+        }
+        return new FetchedRecords(parts, new FetchedBatches(found));
+    }
+
+    /// Moves to the next batch if all of it is there.
+    private static boolean isWhole(RecordBatches walk) {
+        return switch (walk.tryNext()) {
+            case BATCH -> true;
+            case END, TORN -> false;
+            case BAD_LENGTH, OTHER_MAGIC ->
+                throw new MalformedMessageException(
+                        "No record batch begins at byte " + walk.nextPosition() + " of a read");
+        };
+    }
+
+    FetchedBatches batches() {
+        return batches;
+    }
+
+    /// The batches that hold the records from `first` to `last`; the others are given back.
+    public RecordBytes between(long first, long last) {
+        var kept = new ArrayList<RecordBytes>();
+        int size = 0;
+        for (BufferRecords part : parts) {
+            int from = -1;
+            int to = -1;
+            var walk = new RecordBatches(part.buffer());
+            int origin = walk.nextPosition();
+            while (isWhole(walk) && walk.batch().baseOffset() <= last) {
+                if (walk.batch().lastOffset() >= first) {
+                    from = from < 0 ? walk.batch().position() - origin : from;
+                    to = walk.nextPosition() - origin;
+                }
+            }
+            if (from < 0) {
+                part.release();
+            } else {
+                kept.add(to - from == part.sizeInBytes() ? part : part.part(from, to - from));
+                size += to - from;
+            }
+        }
+        return new RecordParts(kept, size);
+    }
+
+    public void release() {
+        parts.forEach(BufferRecords::release);
+    }
+
+    /// Follows the transactions through the log as a consumer does: one that was aborted hides its producer's records
+    /// from its first offset to its marker.
+    private static final class AbortedScan {
+
+        private final List<AbortedTransaction> aborted;
+        private final Set<Long> open = new HashSet<>();
+        private int next;
+
+        AbortedScan(List<AbortedTransaction> aborted) {
+            this.aborted = new ArrayList<>(aborted);
+            this.aborted.sort(Comparator.comparingLong(AbortedTransaction::firstOffset));
+        }
+
+        boolean hides(RecordBatch batch) {
+            while (next < aborted.size() && aborted.get(next).firstOffset() <= batch.lastOffset()) {
+                open.add(aborted.get(next++).producerId());
+            }
+            if (batch.isControl()) {
+                if (!open.isEmpty() && isAbort(batch)) {
+                    open.remove(batch.producerId());
+                }
+                return true;
+            }
+            return batch.isTransactional() && open.contains(batch.producerId());
+        }
+
+        private static boolean isAbort(RecordBatch batch) {
+            try (RecordCursor cursor = batch.cursor(DecompressionLimits.DEFAULT)) {
+                return cursor.next()
+                        && ControlRecord.parse(cursor.record()) instanceof ControlRecord.EndTransaction end
+                        && !end.committed();
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.moldau.broker.share;
+
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/// What share groups have done with the records of the partitions that this node leads, all groups together since the
+/// start. Any thread.
+public final class ShareCounters {
+
+    private final LongAdder delivered = new LongAdder();
+    private final LongAdder accepted = new LongAdder();
+    private final LongAdder released = new LongAdder();
+    private final LongAdder rejected = new LongAdder();
+    private final LongAdder renewed = new LongAdder();
+    private final LongAdder timedOut = new LongAdder();
+    private final LongAdder exhausted = new LongAdder();
+
+    void delivered(List<AcquiredRecords> records) {
+        records.forEach(it -> delivered.add(it.last() - it.first() + 1));
+    }
+
+    void acknowledged(List<Acknowledgement> all) {
+        for (Acknowledgement it : all) {
+            long each = it.types().size() == 1 ? it.last() - it.first() + 1 : 1;
+            for (byte type : it.types()) {
+                switch (type) {
+                    case Acknowledgement.ACCEPT -> accepted.add(each);
+                    case Acknowledgement.RELEASE -> released.add(each);
+                    case Acknowledgement.REJECT -> rejected.add(each);
+                    case Acknowledgement.RENEW -> renewed.add(each);
+                    default -> {} // a gap is no record
+                }
+            }
+        }
+    }
+
+    void timedOut(InFlightRecords.Unlocked unlocked) {
+        unlocked.spans().forEach(it -> timedOut.add(it.last() - it.first() + 1));
+        if (unlocked.dead() != null) {
+            unlocked.dead().spans().forEach(it -> timedOut.add(it.last() - it.first() + 1));
+        }
+    }
+
+    void exhausted(long records) {
+        exhausted.add(records);
+    }
+
+    /// Records given to members; one that is delivered again counts again.
+    public long delivered() {
+        return delivered.sum();
+    }
+
+    public long accepted() {
+        return accepted.sum();
+    }
+
+    public long released() {
+        return released.sum();
+    }
+
+    public long rejected() {
+        return rejected.sum();
+    }
+
+    public long renewed() {
+        return renewed.sum();
+    }
+
+    /// Records whose lock ran out.
+    public long timedOut() {
+        return timedOut.sum();
+    }
+
+    /// Records that came back from their last allowed delivery, and are not delivered again.
+    public long exhausted() {
+        return exhausted.sum();
+    }
+}

@@ -1,0 +1,35 @@
+package io.moldau.broker.share;
+
+import java.time.Duration;
+
+/// What a share group's settings come to now. Any thread.
+public interface ShareGroupSettings {
+
+    /// Where a group begins in a partition it has not read before (`share.auto.offset.reset`, KIP-1106).
+    sealed interface OffsetReset {
+
+        record Earliest() implements OffsetReset {}
+
+        record Latest() implements OffsetReset {}
+
+        /// At the first record that is not older than this.
+        record ByDuration(Duration age) implements OffsetReset {}
+    }
+
+    OffsetReset offsetReset(String groupId);
+
+    /// `share.record.lock.duration.ms`
+    int recordLockDurationMs(String groupId);
+
+    /// `share.delivery.count.limit`
+    int deliveryCountLimit(String groupId);
+
+    /// `share.partition.max.record.locks`
+    int partitionMaxRecordLocks(String groupId);
+
+    /// `share.isolation.level`
+    boolean isReadCommitted(String groupId);
+
+    /// `share.renew.acknowledge.enable`
+    boolean isRenewAllowed(String groupId);
+}

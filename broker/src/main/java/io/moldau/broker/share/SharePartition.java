@@ -1,0 +1,498 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionWatcher;
+import io.moldau.broker.share.InFlightRecords.AcknowledgeTerms;
+import io.moldau.broker.share.InFlightRecords.DeliveryTerms;
+import io.moldau.broker.share.InFlightRecords.Span;
+import io.moldau.broker.share.InFlightRecords.UnlockTerms;
+import io.moldau.broker.share.InFlightRecords.Unlocked;
+import io.moldau.broker.share.InFlightRecords.Verdict;
+import io.moldau.broker.share.RecordRun.Lock;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
+import io.moldau.common.time.TimerTask;
+import io.moldau.log.storage.StorageException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A partition as one share group consumes it, in one term of this node as its leader.
+///
+/// [InFlightRecords] decides; this carries it out: it loads the group's state, has changes written down one request at
+/// a time, takes back locks that have run out, and tells fetches that wait. Any thread; state is guarded by this
+/// object's monitor, under which nothing is called that could wait. Nothing is called back under it.
+public final class SharePartition implements PartitionWatcher {
+
+    /// @param groupId of the share group
+    record Key(String groupId, Uuid topicId, int partition) {}
+
+    /// What all of a node share.
+    ///
+    /// @param background may wait for the disk
+    public record Services(
+            ShareGroupState state,
+            ShareGroupSettings settings,
+            DeadLetters letters,
+            ShareCounters counters,
+            Time time,
+            Timer timer,
+            Executor background) {}
+
+    /// How acknowledgements of one partition ended.
+    ///
+    /// @param message null if they were accepted
+    public record Answer(Errors error, @Nullable String message) {
+        public static final Answer ACCEPTED = new Answer(Errors.NONE, null);
+    }
+
+    /// What a member asks for.
+    ///
+    /// @param exact never more than `maxRecords`, though it takes a batch apart (KIP-1206)
+    public record Demand(String memberId, int maxRecords, int batchSize, boolean exact) {}
+
+    /// Changes that wait to be written down.
+    private record Unwritten(Verdict.@Nullable Accepted accepted, List<Span> spans, CompletableFuture<Answer> answer) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
+
+    private static final long LOAD_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final PartitionWatcher[] NONE = {};
+
+    private final Key key;
+    private final Partition partition;
+    private final int leaderEpoch;
+    private final Services services;
+    private final StoredState stored;
+    private final Consumer<SharePartition> whenOver;
+
+    // Guarded by this.
+    private boolean loading;
+    private @Nullable InFlightRecords records;
+    private @Nullable Answer failure;
+    private int users;
+    private volatile boolean over;
+    private int lettersUnderWay;
+    private boolean writing;
+    private List<Unwritten> unwritten = new ArrayList<>();
+    private @Nullable TimerTask expiry;
+
+    /// Written under the monitor.
+    private volatile PartitionWatcher[] watchers = NONE;
+
+    SharePartition(Key key, Partition partition, Services services, Consumer<SharePartition> whenOver) {
+        this.key = key;
+        this.partition = partition;
+        this.leaderEpoch = partition.leaderEpoch();
+        this.services = services;
+        this.stored = new StoredState(services.state(), key, leaderEpoch);
+        this.whenOver = whenOver;
+    }
+
+    Key key() {
+        return key;
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    /// Whether this node still leads the partition in the same term, and nobody else has written the group's state.
+    public boolean isCurrent() {
+        return !over && partition.isLeader() && partition.leaderEpoch() == leaderEpoch;
+    }
+
+    // --- who uses it ---
+
+    /// One more session is interested; the first one has the state loaded. False if this has ended.
+    boolean enter() {
+        synchronized (this) {
+            if (failure != null || !isCurrent()) {
+                return false;
+            }
+            users++;
+            if (loading || records != null) {
+                return true;
+            }
+            loading = true;
+        }
+        partition.watch(this);
+        load();
+        return true;
+    }
+
+    void leave() {
+        synchronized (this) {
+            users--;
+        }
+        endIfUnused();
+    }
+
+    /// The state is forgotten when nobody is interested, but not before all of it is written down.
+    private void endIfUnused() {
+        synchronized (this) {
+            if (over || users > 0 || lettersUnderWay > 0 || writing || !unwritten.isEmpty()) {
+                return;
+            }
+        }
+        end();
+    }
+
+    void end() {
+        List<Unwritten> lost;
+        synchronized (this) {
+            if (over) {
+                return;
+            }
+            over = true;
+            lost = unwritten;
+            unwritten = new ArrayList<>();
+            if (expiry != null) {
+                expiry.cancel();
+                expiry = null;
+            }
+        }
+        partition.unwatch(this);
+        whenOver.accept(this);
+        Answer moved = new Answer(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition any more");
+        lost.forEach(it -> it.answer().complete(moved));
+    }
+
+    /// Why the group's state cannot be had; null if it can, or is still being loaded.
+    public synchronized @Nullable Answer failure() {
+        return failure;
+    }
+
+    // --- the state ---
+
+    private void load() {
+        stored.read().thenAccept(this::loaded);
+    }
+
+    private void loaded(StoredState.Loaded state) {
+        switch (state) {
+            case StoredState.Loaded.Found found when found.startOffset() >= 0 -> begin(found, found.startOffset());
+            // A look for a time may read the disk.
+            case StoredState.Loaded.Found found -> services.background().execute(() -> beginAnew(found));
+            case StoredState.Loaded.Later later -> loadLater(later.reason());
+            case StoredState.Loaded.Failed failed -> {
+                LOG.warn("No share state key={} error={} reason={}", key, failed.error(), failed.reason());
+                synchronized (this) {
+                    failure = new Answer(failed.error(), failed.reason());
+                }
+                partitionChanged(0);
+            }
+        }
+    }
+
+    private void beginAnew(StoredState.Loaded.Found found) {
+        long startOffset;
+        try {
+            startOffset = StartOffsets.find(
+                    services.settings().offsetReset(key.groupId()),
+                    partition,
+                    services.time().milliseconds());
+        } catch (ApiException | StorageException e) {
+            loadLater(String.valueOf(e.getMessage()));
+            return;
+        }
+        begin(found, startOffset);
+    }
+
+    private void loadLater(String reason) {
+        LOG.debug("Share state is loaded again soon key={} reason={}", key, reason);
+        services.timer()
+                .schedule(
+                        services.time().nanoseconds() + LOAD_AGAIN_NANOS,
+                        () -> services.background().execute(this::loadAgain));
+    }
+
+    private void loadAgain() {
+        if (!over) {
+            load();
+        }
+    }
+
+    private void begin(StoredState.Loaded.Found found, long startOffset) {
+        synchronized (this) {
+            records = InFlightRecords.restored(
+                    startOffset, found.runs(), partition.logStartOffset(), partition.logEndOffset());
+            stored.begin(found.stateEpoch());
+            if (found.startOffset() != startOffset) {
+                // Else the next leader would look for a beginning again, and find another one.
+                unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
+            }
+        }
+        write();
+        partitionChanged(0);
+    }
+
+    private void write() {
+        List<Unwritten> now;
+        InFlightRecords.Snapshot snapshot;
+        synchronized (this) {
+            if (writing || unwritten.isEmpty() || records == null || over) {
+                return;
+            }
+            writing = true;
+            now = unwritten;
+            unwritten = new ArrayList<>();
+            snapshot = records.snapshot(
+                    now.stream().flatMap(it -> it.spans().stream()).toList());
+        }
+        stored.write(snapshot).thenAccept(answer -> written(now, answer));
+    }
+
+    private void written(List<Unwritten> now, Answer answer) {
+        synchronized (this) {
+            writing = false;
+            InFlightRecords current = records;
+            if (current != null) {
+                for (Unwritten it : now) {
+                    if (it.accepted() != null) {
+                        current.complete(it.accepted(), answer.error() == Errors.NONE);
+                    }
+                }
+                expireAt(current.nextToExpire());
+            }
+        }
+        if (answer.error() != Errors.NONE) {
+            LOG.warn("Share state not written key={} error={} reason={}", key, answer.error(), answer.message());
+        }
+        now.forEach(it -> it.answer().complete(answer));
+        if (StoredState.isFenced(answer.error())) {
+            end(); // somebody else leads, or the group was deleted or begins anew
+        }
+        write();
+        endIfUnused();
+        tell(0);
+    }
+
+    /// How many records are between the group's start and end offset here.
+    synchronized long inFlight() {
+        return records == null ? 0 : records.endOffset() - records.startOffset();
+    }
+
+    // --- fetching ---
+
+    /// Where to read for the group; -1 if there is nothing to read for now, however long the log is.
+    public long nextOffset() {
+        int maxLocks = services.settings().partitionMaxRecordLocks(key.groupId());
+        synchronized (this) {
+            return records == null || over || !records.hasRoom(maxLocks) ? -1L : records.nextOffset();
+        }
+    }
+
+    /// Locks records for a member, out of those that were read.
+    ///
+    /// @param readFrom what [#nextOffset] said before the read
+    /// @return may be empty although there is more: others were quicker, or it was nothing for consumers
+    public List<AcquiredRecords> acquire(Demand demand, long readFrom, FetchedRecords read) {
+        ShareGroupSettings settings = services.settings();
+        var terms = new DeliveryTerms(
+                demand.maxRecords(),
+                Math.max(demand.batchSize(), 1),
+                demand.exact(),
+                settings.partitionMaxRecordLocks(key.groupId()),
+                settings.deliveryCountLimit(key.groupId()),
+                lockNanos());
+        List<AcquiredRecords> acquired;
+        synchronized (this) {
+            if (records == null || over) {
+                return List.of();
+            }
+            long now = services.time().nanoseconds();
+            acquired = records.acquire(demand.memberId(), readFrom, read.batches(), terms, now);
+            if (!acquired.isEmpty()) {
+                expireAt(new Lock(demand.memberId(), now + terms.lockNanos()));
+            } else if (records.startOffset() == records.endOffset()) {
+                // Nobody will acknowledge anything, and still the group has read all there is.
+                unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
+            }
+        }
+        services.counters().delivered(acquired);
+        write();
+        return acquired;
+    }
+
+    private long lockNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(services.settings().recordLockDurationMs(key.groupId()));
+    }
+
+    // --- acknowledging ---
+
+    /// @param all well formed
+    /// @return done when the acknowledgements are written down, or refused
+    public CompletableFuture<Answer> acknowledge(String memberId, List<Acknowledgement> all) {
+        ShareGroupSettings settings = services.settings();
+        var terms = new AcknowledgeTerms(
+                settings.isRenewAllowed(key.groupId()),
+                settings.deliveryCountLimit(key.groupId()),
+                lockNanos(),
+                services.letters().isWanted(key.groupId()));
+        Verdict verdict;
+        synchronized (this) {
+            if (!isCurrent()) {
+                return refused(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition");
+            }
+            if (records == null) {
+                return refused(Errors.INVALID_RECORD_STATE, "nothing has been delivered yet");
+            }
+            verdict = records.acknowledge(memberId, all, terms, services.time().nanoseconds());
+            services.counters().exhausted(records.takeExhausted());
+        }
+        return switch (verdict) {
+            case Verdict.Refused refused -> refused(refused.error(), refused.reason());
+            case Verdict.Accepted accepted -> {
+                services.counters().acknowledged(all);
+                yield accepted.spans().isEmpty()
+                        ? CompletableFuture.completedFuture(Answer.ACCEPTED)
+                        : carryOut(accepted, terms.letters());
+            }
+        };
+    }
+
+    private static CompletableFuture<Answer> refused(Errors error, String reason) {
+        return CompletableFuture.completedFuture(new Answer(error, reason));
+    }
+
+    /// Has a change written down, after the letters for what the group gives up by it.
+    private CompletableFuture<Answer> carryOut(Verdict.Accepted accepted, boolean letters) {
+        var answer = new CompletableFuture<Answer>();
+        if (!letters || accepted.dead().isEmpty()) {
+            writeDown(accepted, answer);
+            return answer;
+        }
+        synchronized (this) {
+            lettersUnderWay++;
+        }
+        services.letters().write(key.groupId(), partition, accepted.dead()).thenRun(() -> {
+            synchronized (this) {
+                lettersUnderWay--;
+                if (records != null) {
+                    records.lettersWritten(accepted);
+                }
+            }
+            writeDown(accepted, answer);
+        });
+        return answer;
+    }
+
+    private void writeDown(Verdict.Accepted accepted, CompletableFuture<Answer> answer) {
+        boolean late;
+        synchronized (this) {
+            late = over;
+            if (!late) {
+                unwritten.add(new Unwritten(accepted, accepted.spans(), answer));
+            }
+        }
+        if (late) {
+            answer.complete(new Answer(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition"));
+        }
+        write();
+    }
+
+    /// A member has left: what it held goes to others.
+    ///
+    /// @return done when that is written down
+    CompletableFuture<Answer> release(String memberId) {
+        return unlock((current, terms) -> current.release(memberId, terms));
+    }
+
+    private void expire() {
+        unlock((current, terms) -> {
+            expiry = null;
+            Unlocked unlocked = current.expire(terms, services.time().nanoseconds());
+            services.counters().timedOut(unlocked);
+            expireAt(current.nextToExpire());
+            return unlocked;
+        });
+    }
+
+    private CompletableFuture<Answer> unlock(BiFunction<InFlightRecords, UnlockTerms, Unlocked> how) {
+        var terms = new UnlockTerms(
+                services.settings().deliveryCountLimit(key.groupId()),
+                services.letters().isWanted(key.groupId()));
+        var answer = new CompletableFuture<Answer>();
+        Unlocked unlocked;
+        synchronized (this) {
+            if (records == null || over) {
+                return CompletableFuture.completedFuture(Answer.ACCEPTED);
+            }
+            unlocked = how.apply(records, terms);
+            services.counters().exhausted(records.takeExhausted());
+            if (unlocked.spans().isEmpty()) {
+                answer.complete(Answer.ACCEPTED);
+            } else {
+                unwritten.add(new Unwritten(null, unlocked.spans(), answer));
+            }
+        }
+        if (unlocked.dead() != null) {
+            carryOut(unlocked.dead(), true);
+        }
+        write();
+        tell(0);
+        return answer;
+    }
+
+    /// Under the monitor: looks for locks that have run out at the latest when this one does.
+    private void expireAt(@Nullable Lock lock) {
+        if (lock == null || over || (expiry != null && expiry.deadlineNanos() - lock.untilNanos() <= 0)) {
+            return;
+        }
+        if (expiry != null) {
+            expiry.cancel();
+        }
+        expiry = services.timer()
+                .schedule(lock.untilNanos(), () -> services.background().execute(this::expire));
+    }
+
+    // --- who waits ---
+
+    /// The watcher is told whenever there may be something to fetch, until [#unwatch].
+    public synchronized void watch(PartitionWatcher watcher) {
+        PartitionWatcher[] after = Arrays.copyOf(watchers, watchers.length + 1);
+        after[watchers.length] = watcher;
+        watchers = after;
+    }
+
+    public synchronized void unwatch(PartitionWatcher watcher) {
+        var left = new ArrayList<>(Arrays.asList(watchers));
+        left.remove(watcher);
+        watchers = left.toArray(NONE);
+    }
+
+    /// The log has grown, or begins later, or has another leader.
+    @Override
+    public void partitionChanged(int bytes) {
+        if (bytes == 0 && !isCurrent()) {
+            end();
+        } else if (bytes == 0) {
+            long logStart = partition.logStartOffset();
+            synchronized (this) {
+                if (records != null) {
+                    records.advanceTo(logStart);
+                }
+            }
+        }
+        tell(bytes);
+    }
+
+    private void tell(int bytes) {
+        for (PartitionWatcher watcher : watchers) {
+            watcher.partitionChanged(bytes);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.share.SharePartition.Answer;
+import io.moldau.common.Errors;
+import io.moldau.wire.message.ReadShareGroupStateRequestData;
+import io.moldau.wire.message.ReadShareGroupStateResponseData;
+import io.moldau.wire.message.WriteShareGroupStateRequestData;
+import io.moldau.wire.message.WriteShareGroupStateResponseData;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// What the share coordinator keeps of one group and partition: questions and answers of [ShareGroupState] about that
+/// one alone, with the errors in terms of those who asked for records.
+final class StoredState {
+
+    /// How reading it ended.
+    sealed interface Loaded {
+
+        /// @param startOffset -1 if the group has never been here
+        record Found(int stateEpoch, long startOffset, List<RecordRun> runs) implements Loaded {}
+
+        /// The coordinator cannot be had now.
+        record Later(String reason) implements Loaded {}
+
+        record Failed(Errors error, String reason) implements Loaded {}
+    }
+
+    private final ShareGroupState state;
+    private final SharePartition.Key key;
+    private final int leaderEpoch;
+
+    /// Of what was read; how often the group's offsets were set from outside.
+    private volatile int stateEpoch;
+
+    StoredState(ShareGroupState state, SharePartition.Key key, int leaderEpoch) {
+        this.state = state;
+        this.key = key;
+        this.leaderEpoch = leaderEpoch;
+    }
+
+    /// What is written from now on goes on from a state of that epoch.
+    void begin(int epoch) {
+        stateEpoch = epoch;
+    }
+
+    CompletableFuture<Loaded> read() {
+        return state.read(new ReadShareGroupStateRequestData()
+                        .setGroupId(key.groupId())
+                        .setTopics(List.of(new ReadShareGroupStateRequestData.ReadStateData()
+                                .setTopicId(key.topicId())
+                                .setPartitions(List.of(new ReadShareGroupStateRequestData.PartitionData()
+                                        .setPartition(key.partition())
+                                        .setLeaderEpoch(leaderEpoch))))))
+                .thenApply(StoredState::loaded);
+    }
+
+    private static Loaded loaded(ReadShareGroupStateResponseData response) {
+        for (var topic : response.results()) {
+            for (var it : topic.partitions()) {
+                Errors error = Errors.forCode(it.errorCode());
+                if (error == Errors.NONE) {
+                    return found(it);
+                }
+                return isPassing(error)
+                        ? new Loaded.Later(reason(error, it.errorMessage()))
+                        : new Loaded.Failed(forClient(error), reason(error, it.errorMessage()));
+            }
+        }
+        return new Loaded.Failed(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's answer has no such partition");
+    }
+
+    private static Loaded found(ReadShareGroupStateResponseData.PartitionResult it) {
+        var runs = new ArrayList<RecordRun>();
+        for (var batch : it.stateBatches()) {
+            runs.add(RecordRun.settled(
+                    batch.firstOffset(),
+                    batch.lastOffset(),
+                    RecordState.forId(batch.deliveryState()),
+                    batch.deliveryCount()));
+        }
+        return new Loaded.Found(it.stateEpoch(), it.startOffset(), runs);
+    }
+
+    CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot) {
+        var batches = new ArrayList<WriteShareGroupStateRequestData.StateBatch>();
+        for (RecordRun run : snapshot.runs()) {
+            batches.add(new WriteShareGroupStateRequestData.StateBatch()
+                    .setFirstOffset(run.first())
+                    .setLastOffset(run.last())
+                    .setDeliveryState(run.state().id())
+                    .setDeliveryCount((short) run.deliveryCount()));
+        }
+        return state.write(new WriteShareGroupStateRequestData()
+                        .setGroupId(key.groupId())
+                        .setTopics(List.of(new WriteShareGroupStateRequestData.WriteStateData()
+                                .setTopicId(key.topicId())
+                                .setPartitions(List.of(new WriteShareGroupStateRequestData.PartitionData()
+                                        .setPartition(key.partition())
+                                        .setStateEpoch(stateEpoch)
+                                        .setLeaderEpoch(leaderEpoch)
+                                        .setStartOffset(snapshot.startOffset())
+                                        .setDeliveryCompleteCount(snapshot.doneAboveStart())
+                                        .setStateBatches(batches))))))
+                .thenApply(StoredState::written);
+    }
+
+    private static Answer written(WriteShareGroupStateResponseData response) {
+        for (var topic : response.results()) {
+            for (var it : topic.partitions()) {
+                Errors error = Errors.forCode(it.errorCode());
+                return error == Errors.NONE
+                        ? Answer.ACCEPTED
+                        : new Answer(forClient(error), reason(error, it.errorMessage()));
+            }
+        }
+        return new Answer(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's answer has no such partition");
+    }
+
+    private static String reason(Errors error, @Nullable String message) {
+        return "the share coordinator says " + error + (message == null ? "" : ": " + message);
+    }
+
+    private static boolean isPassing(Errors error) {
+        return switch (error) {
+            case COORDINATOR_NOT_AVAILABLE,
+                    COORDINATOR_LOAD_IN_PROGRESS,
+                    NOT_COORDINATOR,
+                    REQUEST_TIMED_OUT,
+                    NETWORK_EXCEPTION -> true;
+            default -> false;
+        };
+    }
+
+    /// Share consumers know few errors, and look for another leader at the first.
+    private static Errors forClient(Errors error) {
+        return switch (error) {
+            case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            default -> Errors.UNKNOWN_SERVER_ERROR;
+        };
+    }
+
+    /// Whether who got this answer may not write any more.
+    static boolean isFenced(Errors error) {
+        return error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+}

@@ -1,0 +1,124 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node that comes back with logs it cannot open: copied again where another replica is in sync, refused with a
+/// reason where none is.
+@Timeout(120)
+class DamagedReplicaTest {
+
+    private static final int PARTITIONS = 3;
+    private static final int DAMAGED = 2;
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void aLogThatCannotBeOpenedIsCopiedFromAnotherReplica() throws Exception {
+        try (TestCluster cluster = TestCluster.combined(data, 3).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = new KafkaProducer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                cluster.bootstrapServers(),
+                                "acks",
+                                "all",
+                                "delivery.timeout.ms",
+                                60_000,
+                                "request.timeout.ms",
+                                5_000),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
+            admin.createTopics(List.of(
+                            new NewTopic("t", PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")),
+                            new NewTopic("alone", Map.of(0, List.of(DAMAGED)))))
+                    .all()
+                    .get();
+            produce(producer, "t", 300);
+            produce(producer, "alone", 30);
+            cluster.stop(DAMAGED);
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                Files.delete(records("t-" + partition));
+            }
+            Files.write(records("alone-0"), new byte[100]);
+            cluster.start();
+
+            // Whoever leads finds out with the first record.
+            produce(producer, "t", 300);
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                var it = new TopicPartition("t", partition);
+                await(() -> isWhole(cluster, it));
+            }
+            assertThat(setAside()).hasSize(PARTITIONS);
+
+            var alone = Objects.requireNonNull(cluster.node(DAMAGED).logDirs().get(new TopicPartition("alone", 0)));
+            await(() -> alone.refusal() != null);
+            assertThat(alone.refusal()).contains("alone-0", "Restore the file");
+            assertThat(records("alone-0")).hasSize(100);
+        }
+    }
+
+    private static boolean isWhole(TestCluster cluster, TopicPartition partition) {
+        PartitionRegistration registration = Objects.requireNonNull(
+                cluster.node(1).metadata().image().topics().partition(partition));
+        long end =
+                Objects.requireNonNull(cluster.node(1).logDirs().get(partition)).logEndOffset();
+        var copy = cluster.node(DAMAGED).logDirs().get(partition);
+        return registration.isr().size() == 3
+                && !registration.directory(DAMAGED).equals(PartitionRegistration.LOST)
+                && copy != null
+                && copy.refusal() == null
+                && copy.logStartOffset() == 0
+                && copy.logEndOffset() == end;
+    }
+
+    private Path records(String partition) {
+        return data.resolve("node-" + DAMAGED).resolve(partition).resolve("00000000000000000000.log");
+    }
+
+    private List<Path> setAside() throws IOException {
+        try (Stream<Path> all = Files.list(data.resolve("node-" + DAMAGED))) {
+            return all.filter(it -> it.toString().endsWith("-stray")).toList();
+        }
+    }
+
+    private static void produce(KafkaProducer<byte[], byte[]> producer, String topic, int count) throws Exception {
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int partition = topic.equals("t") ? i % PARTITIONS : 0;
+            sent.add(producer.send(new ProducerRecord<>(topic, partition, null, new byte[100])));
+        }
+        for (Future<RecordMetadata> it : sent) {
+            it.get();
+        }
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+    }
+}

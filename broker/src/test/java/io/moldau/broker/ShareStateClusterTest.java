@@ -1,0 +1,129 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.coordinator.share.ShareRequests;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
+import io.moldau.broker.share.ShareGroupState;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Whole nodes that ask each other for the state of share groups: whoever is asked, and whichever node goes,
+/// what was acknowledged is there.
+@Timeout(240)
+class ShareStateClusterTest {
+
+    private static final int PARTITIONS = 12;
+    private static final int STATE_PARTITIONS = 6;
+    private static final int WRITES = 20;
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void whatAnyNodeWroteAnyOtherReads() throws Exception {
+        var cluster = TestCluster.combined(data, 3);
+        for (int id = 1; id <= 3; id++) {
+            cluster.set(id, "share.coordinator.state.topic.num.partitions", "" + STATE_PARTITIONS)
+                    .set(id, "share.coordinator.snapshot.update.records.per.snapshot", "5")
+                    .set(id, "share.coordinator.state.topic.prune.interval.ms", "100");
+        }
+        try (cluster;
+                Admin admin =
+                        Admin.create(Map.of("bootstrap.servers", cluster.start().bootstrapServers()))) {
+            var id = admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 1)))
+                    .topicId("t")
+                    .get();
+            var topic = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+            var groups = IntStream.range(0, PARTITIONS)
+                    .mapToObj(partition -> new ShareRequests("g", topic, partition))
+                    .toList();
+
+            // Nobody has waited for this node, or another, to hear of the topic, and nobody has made the
+            // coordinators'.
+            allSucceed(
+                    groups,
+                    requests -> state(cluster, 1)
+                            .initialize(requests.initialize(1, 0))
+                            .thenApply(response -> response.results()
+                                    .getFirst()
+                                    .partitions()
+                                    .getFirst()
+                                    .errorCode()));
+            for (int i = 0; i < WRITES; i++) {
+                int offset = i;
+                if (i == WRITES / 2) {
+                    cluster.stop(2);
+                }
+                allSucceed(
+                        groups,
+                        requests -> state(cluster, offset % 2 == 0 ? 1 : 3)
+                                .write(requests.write(1, 0, -1, offset, ShareRequests.batch(offset, offset, 2, 1)))
+                                .thenApply(response -> response.results()
+                                        .getFirst()
+                                        .partitions()
+                                        .getFirst()
+                                        .errorCode()));
+            }
+            cluster.start();
+            awaitDeletions(admin);
+            // Its successors load what is left of the log.
+            cluster.stop(3);
+            for (int node = 1; node <= 2; node++) {
+                for (var requests : groups) {
+                    var answer = state(cluster, node)
+                            .read(requests.read(node))
+                            .get(60, TimeUnit.SECONDS)
+                            .results()
+                            .getFirst()
+                            .partitions()
+                            .getFirst();
+                    assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NONE);
+                    assertThat(answer.stateBatches()).singleElement().satisfies(batch -> {
+                        assertThat(batch.firstOffset()).isZero();
+                        assertThat(batch.lastOffset()).isEqualTo(WRITES - 1);
+                    });
+                }
+            }
+        }
+    }
+
+    /// What no state needs any more goes.
+    private static void awaitDeletions(Admin admin) throws Exception {
+        Map<TopicPartition, OffsetSpec> starts = new HashMap<>();
+        for (int partition = 0; partition < STATE_PARTITIONS; partition++) {
+            starts.put(new TopicPartition(ShareStateTopic.NAME, partition), OffsetSpec.earliest());
+        }
+        while (admin.listOffsets(starts).all().get().values().stream().noneMatch(it -> it.offset() > 0)) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    private static ShareGroupState state(TestCluster cluster, int node) {
+        return cluster.node(node).shareGroupState();
+    }
+
+    /// Asks for all of them at once.
+    private static void allSucceed(
+            List<ShareRequests> groups, Function<ShareRequests, CompletableFuture<Short>> question) throws Exception {
+        var answers = groups.stream().map(question).toList();
+        for (var answer : answers) {
+            assertThat(Errors.forCode(answer.get(60, TimeUnit.SECONDS))).isEqualTo(Errors.NONE);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.moldau.broker.api.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.peer.BrokerRequests;
+import io.moldau.broker.replica.AppendTerms;
+import io.moldau.broker.share.DeadLetterSettings;
+import io.moldau.broker.share.DeadLetterTopic;
+import io.moldau.broker.share.DeadRecords;
+import io.moldau.common.ApiError;
+import io.moldau.common.Errors;
+import io.moldau.common.time.HashedWheelTimer;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ProduceResponseData;
+import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.protocol.Message;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatches;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Letters for records that a group could not process, on their way to a topic.
+class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
+
+    @TempDir
+    Path directory;
+
+    private final MockTime time = new MockTime();
+    private final HashedWheelTimer timer = new HashedWheelTimer(time.nanoseconds(), () -> {});
+    private final List<ProduceRequestData> sent = new ArrayList<>();
+    private final List<Errors> answers = new ArrayList<>();
+    private DataNode node;
+    private DeadLetterTopic letters;
+    private String topic = "dlq.t";
+    private boolean copies;
+    private boolean creates;
+    private boolean accepts = true;
+    private int maxBytes = 1 << 20;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = new DataNode(directory);
+        node.createTopic("t", 4);
+        var batch = new BatchBuilder();
+        for (int i = 0; i < 6; i++) {
+            batch.append(1, ("k" + i).getBytes(StandardCharsets.UTF_8), new byte[100]);
+        }
+        node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
+        letters = new DeadLetterTopic(new DeadLetterTopic.Services(
+                this,
+                node.partitions::image,
+                this,
+                (name, deadline) -> {
+                    node.createTopic(name, 2);
+                    return CompletableFuture.completedFuture(ApiError.NONE);
+                },
+                time,
+                timer,
+                Runnable::run));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private CompletableFuture<Void> write(DeadRecords... records) {
+        return letters.write("g", node.partition("t", 3), List.of(records));
+    }
+
+    /// All letters that were sent, each as its headers, with the record's key in front.
+    private List<String> written() {
+        var all = new ArrayList<String>();
+        for (ProduceRequestData request : sent) {
+            var partition = request.topicData().getFirst().partitionData().getFirst();
+            assertThat(partition.index()).isOne();
+            var records = (HeapRecords) Objects.requireNonNull(partition.records());
+            for (var batch : RecordBatches.toList(records.buffer())) {
+                assertThat(batch.isCrcValid()).isTrue();
+                batch.records(DecompressionLimits.DEFAULT).forEach(record -> all.add(text(record)));
+            }
+        }
+        return all;
+    }
+
+    private static String text(Record record) {
+        var text = new StringBuilder();
+        text.append(record.key() == null ? "-" : StandardCharsets.UTF_8.decode(record.key()));
+        record.headers()
+                .forEach(header -> text.append(' ')
+                        .append(header.key().replace("__dlq.errors.", ""))
+                        .append('=')
+                        .append(StandardCharsets.UTF_8.decode(Objects.requireNonNull(header.value()))));
+        return text.toString();
+    }
+
+    @Test
+    void headersTellWhatHappened() {
+        node.createTopic("dlq.t", 2);
+        assertThat(write(new DeadRecords(1, 1, 1, true), new DeadRecords(4, 5, 5, false)))
+                .isDone();
+        assertThat(written())
+                .containsExactly(
+                        "- topic=t partition=3 offset=1 group=g delivery.count=1 message=Offset rejected by client.",
+                        "- topic=t partition=3 offset=4 group=g delivery.count=5"
+                                + " message=Offset delivery count exceeded the threshold.",
+                        "- topic=t partition=3 offset=5 group=g delivery.count=5"
+                                + " message=Offset delivery count exceeded the threshold.");
+    }
+
+    @Test
+    void recordsAreCopiedInBatchesThatFit() {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        maxBytes = 900;
+        assertThat(write(new DeadRecords(0, 5, 1, true))).isDone();
+        assertThat(sent).hasSizeGreaterThan(1);
+        assertThat(written()).hasSize(6).allMatch(it -> it.matches("k(\\d) .* offset=\\1 .*"));
+    }
+
+    @Test
+    void triesAgainAndGivesUp() {
+        node.createTopic("dlq.t", 2);
+        answers.addAll(List.of(Errors.NOT_ENOUGH_REPLICAS, Errors.NOT_LEADER_OR_FOLLOWER));
+        CompletableFuture<Void> done = write(new DeadRecords(0, 0, 1, true));
+        assertThat(done).isNotDone();
+        advance(1_000);
+        advance(2_000);
+        assertThat(done).isDone();
+        assertThat(sent).hasSize(3);
+        for (int i = 0; i < 9; i++) {
+            answers.add(Errors.NOT_ENOUGH_REPLICAS);
+        }
+        done = write(new DeadRecords(0, 0, 1, true));
+        for (int pause = 1_000; pause <= 8_000; pause *= 2) {
+            assertThat(done).isNotDone();
+            advance(pause);
+        }
+        assertThat(done).as("given up").isDone();
+        assertThat(sent).hasSize(8);
+    }
+
+    private void advance(long ms) {
+        time.advanceMillis(ms);
+        timer.advanceTo(time.nanoseconds());
+    }
+
+    @Test
+    void onlyFitTopicsGetLetters() {
+        assertThat(write(new DeadRecords(0, 0, 1, true)))
+                .as("there is no topic")
+                .isDone();
+        assertThat(sent).isEmpty();
+        creates = true;
+        assertThat(write(new DeadRecords(0, 0, 1, true))).as("it is made").isDone();
+        assertThat(sent).hasSize(1);
+        accepts = false;
+        assertThat(write(new DeadRecords(0, 0, 1, true))).isDone();
+        accepts = true;
+        topic = "t";
+        assertThat(write(new DeadRecords(0, 0, 1, true))).as("another prefix").isDone();
+        assertThat(sent).hasSize(1);
+        topic = "";
+        assertThat(letters.isWanted("g")).isFalse();
+    }
+
+    @Override
+    public <R extends Message> CompletableFuture<R> send(
+            int brokerId, short apiVersion, Message request, Class<R> response, long timeoutMs) {
+        assertThat(brokerId).isEqualTo(DataNode.NODE_ID);
+        sent.add((ProduceRequestData) request);
+        Errors error = answers.isEmpty() ? Errors.NONE : answers.removeFirst();
+        return CompletableFuture.completedFuture(response.cast(new ProduceResponseData()
+                .setResponses(List.of(new ProduceResponseData.TopicProduceResponse()
+                        .setPartitionResponses(List.of(
+                                new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code())))))));
+    }
+
+    @Override
+    public String topic(String groupId) {
+        return topic;
+    }
+
+    @Override
+    public boolean copiesRecords(String groupId) {
+        return copies;
+    }
+
+    @Override
+    public String namePrefix() {
+        return "dlq.";
+    }
+
+    @Override
+    public boolean createsTopics() {
+        return creates;
+    }
+
+    @Override
+    public boolean accepts(String name) {
+        return accepts;
+    }
+
+    @Override
+    public int maxMessageBytes(String name) {
+        return maxBytes;
+    }
+}

@@ -1,0 +1,401 @@
+package io.moldau.broker.api.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.net.NetworkConfig;
+import io.moldau.broker.replica.AppendTerms;
+import io.moldau.broker.request.RequestMetrics;
+import io.moldau.broker.share.DeadRecords;
+import io.moldau.broker.share.ShareCounters;
+import io.moldau.broker.share.ShareGroupSettings.OffsetReset;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.log.AppendOutcome;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.PartitionChangeRecord;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
+import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
+import io.moldau.wire.message.ProduceResponseData;
+import io.moldau.wire.message.ShareAcknowledgeRequestData;
+import io.moldau.wire.message.ShareAcknowledgeRequestData.AcknowledgePartition;
+import io.moldau.wire.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
+import io.moldau.wire.message.ShareAcknowledgeResponseData;
+import io.moldau.wire.message.ShareFetchRequestData;
+import io.moldau.wire.message.ShareFetchRequestData.AcknowledgementBatch;
+import io.moldau.wire.message.ShareFetchRequestData.FetchPartition;
+import io.moldau.wire.message.ShareFetchRequestData.FetchTopic;
+import io.moldau.wire.message.ShareFetchResponseData;
+import io.moldau.wire.message.ShareFetchResponseData.PartitionData;
+import io.moldau.wire.protocol.ApiKey;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.ControlRecord;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// ShareFetch and ShareAcknowledge as bytes over a socket.
+@Timeout(60)
+class ShareFetchTest {
+
+    @TempDir
+    Path directory;
+
+    private DataNode node;
+    private RawClient client;
+    private Uuid topicId;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = new DataNode(directory, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 3);
+        topicId = node.createTopic("t", 1);
+        client = new RawClient(node.address());
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        node.close();
+        assertThat(node.faults.faults()).isEmpty();
+    }
+
+    /// A batch of so many records.
+    private void produce(int count) {
+        var batch = new BatchBuilder();
+        for (int i = 0; i < count; i++) {
+            batch.append(1000, null, new byte[100]);
+        }
+        produce(batch.build());
+    }
+
+    private void produce(ByteBuffer batch) {
+        var request = new ProduceRequestData()
+                .setAcks((short) 1)
+                .setTimeoutMs(5000)
+                .setTopicData(List.of(new TopicProduceData()
+                        .setName("t")
+                        .setPartitionData(
+                                List.of(new PartitionProduceData().setIndex(0).setRecords(HeapRecords.of(batch))))));
+        try (var producer = new RawClient(node.address())) {
+            assertThat(producer.call(ApiKey.PRODUCE, 9, request, ProduceResponseData.class)
+                            .responses()
+                            .getFirst()
+                            .partitionResponses()
+                            .getFirst()
+                            .errorCode())
+                    .isZero();
+        }
+    }
+
+    private ShareFetchRequestData request(String member, int epoch, AcknowledgementBatch... acknowledgements) {
+        return new ShareFetchRequestData()
+                .setGroupId("g")
+                .setMemberId(member)
+                .setShareSessionEpoch(epoch)
+                .setMaxWaitMs(10_000)
+                .setMinBytes(1)
+                .setMaxBytes(50 << 20)
+                .setMaxRecords(500)
+                .setBatchSize(500)
+                .setTopics(List.of(new FetchTopic()
+                        .setTopicId(topicId)
+                        .setPartitions(List.of(new FetchPartition()
+                                .setPartitionIndex(0)
+                                .setAcknowledgementBatches(List.of(acknowledgements))))));
+    }
+
+    private static AcknowledgementBatch acknowledge(long first, long last, int type) {
+        return new AcknowledgementBatch()
+                .setFirstOffset(first)
+                .setLastOffset(last)
+                .setAcknowledgeTypes(List.of((byte) type));
+    }
+
+    private ShareFetchResponseData call(ShareFetchRequestData request) {
+        return client.call(ApiKey.SHARE_FETCH, 2, request, ShareFetchResponseData.class);
+    }
+
+    private static PartitionData only(ShareFetchResponseData response) {
+        assertThat(response.errorCode()).isZero();
+        assertThat(response.responses()).hasSize(1);
+        return response.responses().getFirst().partitions().getFirst();
+    }
+
+    /// Each part as `first-last x deliveryCount`.
+    private static List<String> acquired(PartitionData data) {
+        return data.acquiredRecords().stream()
+                .map(it -> it.firstOffset() + "-" + it.lastOffset() + " x" + it.deliveryCount())
+                .toList();
+    }
+
+    private List<String> fetch(String member, int epoch, AcknowledgementBatch... acknowledgements) {
+        PartitionData data = only(call(request(member, epoch, acknowledgements)));
+        assertThat(Errors.forCode(data.errorCode())).isEqualTo(Errors.NONE);
+        assertThat(Errors.forCode(data.acknowledgeErrorCode())).isEqualTo(Errors.NONE);
+        return acquired(data);
+    }
+
+    private Errors acknowledge(String member, int epoch, long first, long last, int type) {
+        var request = new ShareAcknowledgeRequestData()
+                .setGroupId("g")
+                .setMemberId(member)
+                .setShareSessionEpoch(epoch)
+                .setTopics(List.of(new AcknowledgeTopic()
+                        .setTopicId(topicId)
+                        .setPartitions(List.of(new AcknowledgePartition()
+                                .setPartitionIndex(0)
+                                .setAcknowledgementBatches(
+                                        List.of(new ShareAcknowledgeRequestData.AcknowledgementBatch()
+                                                .setFirstOffset(first)
+                                                .setLastOffset(last)
+                                                .setAcknowledgeTypes(List.of((byte) type))))))));
+        var response = client.call(ApiKey.SHARE_ACKNOWLEDGE, 2, request, ShareAcknowledgeResponseData.class);
+        return Errors.forCode(
+                response.errorCode() != 0
+                        ? response.errorCode()
+                        : response.responses()
+                                .getFirst()
+                                .partitions()
+                                .getFirst()
+                                .errorCode());
+    }
+
+    @Test
+    void deliversAcknowledgesAndDeliversAgain() {
+        produce(5);
+        produce(5);
+        PartitionData first = only(call(request("a", 0)));
+        assertThat(acquired(first)).containsExactly("0-9 x1");
+        assertThat(offsets(first)).containsExactly(0L, 5L);
+        assertThat(acknowledge("a", 1, 0, 3, 1)).isEqualTo(Errors.NONE);
+        assertThat(acknowledge("a", 2, 4, 4, 2)).isEqualTo(Errors.NONE);
+        PartitionData again = only(call(request("a", 3, acknowledge(5, 9, 1))));
+        assertThat(acquired(again)).containsExactly("4-4 x2");
+        assertThat(offsets(again)).as("no more than its batch").containsExactly(0L);
+        assertThat(acknowledge("a", 4, 4, 4, 3)).isEqualTo(Errors.NONE);
+        assertThat(acknowledge("a", 5, 4, 4, 1)).as("done with").isEqualTo(Errors.NONE);
+        assertThat(acknowledge("a", 6, 9, 10, 1)).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(node.shareState.startOffset("g", topicId)).isEqualTo(10);
+        ShareCounters counters = node.sharePartitions.counters();
+        assertThat(List.of(counters.delivered(), counters.accepted(), counters.released(), counters.rejected()))
+                .containsExactly(11L, 10L, 1L, 1L);
+        assertThat(node.sharePartitions.inFlight()).isZero();
+    }
+
+    private static List<Long> offsets(PartitionData data) {
+        var offsets = new ArrayList<Long>();
+        for (RecordBatch batch :
+                RecordBatches.toList(((BufferRecords) Objects.requireNonNull(data.records())).buffer())) {
+            offsets.add(batch.baseOffset());
+        }
+        return offsets;
+    }
+
+    @Test
+    void aWaitingFetchIsWoken() throws Exception {
+        try (var other = new RawClient(node.address())) {
+            int waiting = client.send(ApiKey.SHARE_FETCH, 2, request("a", 0));
+            produce(3);
+            var woken = client.receive(ApiKey.SHARE_FETCH, 2, waiting, ShareFetchResponseData.class);
+            assertThat(acquired(only(woken))).containsExactly("0-2 x1");
+            // By a release, too.
+            int next = other.send(ApiKey.SHARE_FETCH, 1, request("b", 0));
+            acknowledge("a", 1, 1, 1, 2);
+            var freed = other.receive(ApiKey.SHARE_FETCH, 1, next, ShareFetchResponseData.class);
+            assertThat(acquired(only(freed))).containsExactly("1-1 x2");
+        }
+    }
+
+    @Test
+    void locksRunOutAndEndWithTheSession() {
+        node.shareSettings.recordLockDurationMs = 300;
+        produce(4);
+        assertThat(fetch("a", 0)).containsExactly("0-3 x1");
+        assertThat(fetch("b", 0)).as("once the lock has run out").containsExactly("0-3 x2");
+        node.shareSettings.recordLockDurationMs = 60_000;
+        assertThat(acknowledge("a", 1, 0, 3, 1)).isEqualTo(Errors.INVALID_RECORD_STATE);
+        assertThat(fetch("a", 2)).containsExactly("0-3 x3");
+        assertThat(acknowledge("a", -1, 0, 0, 1)).isEqualTo(Errors.NONE);
+        assertThat(fetch("b", 1)).as("halves after half the tries").containsExactly("1-1 x4");
+    }
+
+    @Test
+    void aConnectionThatBreaksWhileItWaitsGivesItsRecordsBack() {
+        produce(2);
+        assertThat(fetch("a", 0)).containsExactly("0-1 x1");
+        client.send(ApiKey.SHARE_FETCH, 2, request("a", 1));
+        client.close();
+        client = new RawClient(node.address());
+        assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+    }
+
+    @Test
+    void sessionsAreCheckedAndBounded() {
+        produce(1);
+        assertThat(error(request("a", 1))).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+        assertThat(error(request("a", 0, acknowledge(0, 0, 1)))).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(acknowledge("a", 0, 0, 0, 1)).isEqualTo(Errors.INVALID_SHARE_SESSION_EPOCH);
+        assertThat(fetch("a", 0)).containsExactly("0-0 x1");
+        assertThat(error(request("a", 2))).isEqualTo(Errors.INVALID_SHARE_SESSION_EPOCH);
+        assertThat(error(request("", 0))).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(error(request("a", 1).setGroupId(null))).isEqualTo(Errors.INVALID_REQUEST);
+        call(request("b", 0).setMaxWaitMs(0));
+        call(request("c", 0).setMaxWaitMs(0));
+        assertThat(error(request("d", 0))).isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED);
+        assertThat(call(request("b", -1)).errorCode()).isZero();
+        assertThat(call(request("d", 0).setMaxWaitMs(0)).errorCode()).isZero();
+        assertThat(acknowledge("a", 1, 0, 0, 7)).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    private Errors error(ShareFetchRequestData request) {
+        return Errors.forCode(call(request).errorCode());
+    }
+
+    @Test
+    void abortedRecordsAreHiddenWhereTheGroupReadsCommitted() {
+        long producer = 1000;
+        append(transactional(producer, 0, 3), AppendTerms.CLIENT_LEADER);
+        append(transactional(producer + 1, 0, 2), AppendTerms.CLIENT_LEADER);
+        endTransaction(producer, false);
+        append(transactional(producer, 3, 2), AppendTerms.CLIENT_LEADER);
+        node.shareSettings.isReadCommitted = true;
+        assertThat(call(request("a", 0).setMaxWaitMs(0)).responses())
+                .as("nothing before the open transaction is for consumers")
+                .isEmpty();
+        endTransaction(producer + 1, true);
+        endTransaction(producer, true);
+        assertThat(fetch("a", 1)).containsExactly("3-4 x1", "6-7 x1");
+    }
+
+    private static ByteBuffer transactional(long producer, int sequence, int count) {
+        var batch = new BatchBuilder().producer(producer, (short) 0, sequence).transactional(true);
+        for (int i = 0; i < count; i++) {
+            batch.append(1000, null, new byte[10]);
+        }
+        return batch.build();
+    }
+
+    private void endTransaction(long producer, boolean commit) {
+        append(
+                ControlRecord.endTransactionBatch(
+                        producer, (short) 0, 1000, new ControlRecord.EndTransaction(commit, 0)),
+                new AppendTerms(AppendOrigin.TRANSACTION_MARKER, AppendTerms.ANY_EPOCH, false));
+    }
+
+    private void append(ByteBuffer batch, AppendTerms terms) {
+        node.partition("t", 0)
+                .appendAsLeader(
+                        HeapRecords.of(batch),
+                        terms,
+                        outcome -> assertThat(outcome).isInstanceOf(AppendOutcome.Appended.class));
+    }
+
+    @Test
+    void aNewLeaderGoesOnWhereTheGroupWas() {
+        produce(6);
+        assertThat(fetch("a", 0)).containsExactly("0-5 x1");
+        acknowledge("a", 1, 0, 1, 1);
+        acknowledge("a", 2, 3, 3, 1);
+        PartitionRegistration before = node.registration("t", 0);
+        node.change(
+                "t",
+                0,
+                before.merge(PartitionChangeRecord.newBuilder().setLeader(1).build()));
+        assertThat(node.partition("t", 0).leaderEpoch()).isEqualTo(before.leaderEpoch() + 1);
+        assertThat(acknowledge("a", 3, 4, 4, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(fetch("a", 4)).containsExactly("2-2 x1", "4-5 x1");
+    }
+
+    @Test
+    void aGroupBeginsWhereItsSettingsSay() {
+        produce(4);
+        node.shareSettings.offsetReset = new OffsetReset.Latest();
+        assertThat(call(request("a", 0).setMaxWaitMs(0)).responses()).isEmpty();
+        // By now the state is being loaded; a fetch that waits sees the end of that.
+        int waiting = client.send(ApiKey.SHARE_FETCH, 2, request("a", 1));
+        assertThat(node.partition("t", 0).highWatermark()).isEqualTo(4);
+        while (node.shareState.startOffset("g", topicId) < 0) {
+            Thread.onSpinWait();
+        }
+        produce(1);
+        assertThat(acquired(only(client.receive(ApiKey.SHARE_FETCH, 2, waiting, ShareFetchResponseData.class))))
+                .containsExactly("4-4 x1");
+        node.shareSettings.offsetReset = new OffsetReset.ByDuration(Duration.ofDays(40_000));
+        assertThat(acquired(only(call(request("a", 0).setGroupId("h"))))).containsExactly("0-4 x1");
+    }
+
+    @Test
+    void waitsForACoordinatorThatCannotBeHad() {
+        produce(1);
+        node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(call(request("a", 0).setMaxWaitMs(100)).responses()).isEmpty();
+        node.shareState.fail(Errors.NONE);
+        assertThat(fetch("a", 1)).containsExactly("0-0 x1");
+        node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(acknowledge("a", 2, 0, 0, 1)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        node.shareState.fail(Errors.NONE);
+        assertThat(acknowledge("a", 3, 0, 0, 1)).as("it is still the member's").isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aMemberThatRenewsItsLocksFetchesNothing() {
+        produce(1);
+        assertThat(fetch("a", 0)).containsExactly("0-0 x1");
+        assertThat(error(request("a", 1, acknowledge(0, 0, 4)).setIsRenewAck(true)))
+                .isEqualTo(Errors.INVALID_REQUEST);
+        var renewal = request("a", 1, acknowledge(0, 0, 4))
+                .setIsRenewAck(true)
+                .setMaxWaitMs(0)
+                .setMinBytes(0)
+                .setMaxBytes(0)
+                .setMaxRecords(0);
+        assertThat(only(call(renewal)).acknowledgeErrorCode()).isZero();
+        assertThat(only(call(request("a", 2, acknowledge(0, 0, 4)).setMaxWaitMs(0)))
+                        .acknowledgeErrorCode())
+                .as("the request does not say that it renews")
+                .isEqualTo(Errors.INVALID_REQUEST.code());
+    }
+
+    @Test
+    void whatAGroupGivesUpIsKept() {
+        node.letters.isWanted = true;
+        node.shareSettings.deliveryCountLimit = 2;
+        node.shareSettings.recordLockDurationMs = 300;
+        produce(3);
+        assertThat(fetch("a", 0)).containsExactly("0-2 x1");
+        assertThat(acknowledge("a", 1, 1, 1, 3)).isEqualTo(Errors.NONE);
+        assertThat(node.letters.kept()).containsExactly(new DeadRecords(1, 1, 1, true));
+        assertThat(acknowledge("a", 2, 2, 2, 1)).isEqualTo(Errors.NONE);
+        assertThat(fetch("a", 3)).containsExactly("0-0 x2");
+        produce(1);
+        while (node.shareState.startOffset("g", topicId) < 3) {
+            Thread.onSpinWait(); // until its last lock has run out
+        }
+        assertThat(node.letters.kept())
+                .containsExactly(new DeadRecords(1, 1, 1, true), new DeadRecords(0, 0, 2, false));
+        assertThat(fetch("a", 4)).containsExactly("3-3 x1");
+    }
+
+    @Test
+    void errorsOfPartitionsAreToldAtOnce() {
+        var unknown = request("a", 0);
+        unknown.topics().getFirst().setTopicId(new Uuid(1, 2));
+        assertThat(Errors.forCode(only(call(unknown)).errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        var missing = request("a", 0);
+        missing.topics().getFirst().partitions().getFirst().setPartitionIndex(7);
+        assertThat(Errors.forCode(only(call(missing)).errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.moldau.broker.coordinator.share;
+
+import org.jspecify.annotations.NullMarked;

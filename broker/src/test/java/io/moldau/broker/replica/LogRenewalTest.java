@@ -1,0 +1,63 @@
+package io.moldau.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.replica.LogRenewal.Step;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LogRenewalTest {
+
+    private static final Uuid DIRECTORY = new Uuid(5, 5);
+
+    /// Of broker 1, one of three replicas.
+    private static Step step(int leader, List<Integer> isr, List<Integer> elr, Uuid directory, Integer... active) {
+        var partition = new PartitionRegistration(
+                List.of(1, 2, 3),
+                List.of(directory, DIRECTORY, DIRECTORY),
+                isr,
+                List.of(),
+                List.of(),
+                elr,
+                List.of(),
+                leader,
+                LeaderRecoveryState.RECOVERED,
+                4,
+                9);
+        return Step.of(partition, 1, Set.of(active)::contains);
+    }
+
+    @Test
+    void theLastCopyInSyncIsNeverGivenUp() {
+        assertThat(step(1, List.of(1), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.KEEP);
+        assertThat(step(-1, List.of(), List.of(1), DIRECTORY, 1, 2, 3)).isEqualTo(Step.KEEP);
+        assertThat(step(-1, List.of(), List.of(), PartitionRegistration.LOST, 1, 2, 3))
+                .isEqualTo(Step.KEEP);
+        // The other one is away, and may not come back.
+        assertThat(step(1, List.of(1, 2), List.of(), DIRECTORY, 1, 3)).isEqualTo(Step.KEEP);
+    }
+
+    @Test
+    void theControllerHearsOfTheLossBeforeAnythingIsDone() {
+        assertThat(step(1, List.of(1, 2), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.GIVE_UP_ROLE);
+        assertThat(step(2, List.of(1, 2), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.GIVE_UP_ROLE);
+        assertThat(step(2, List.of(2), List.of(1), DIRECTORY, 1, 2, 3)).isEqualTo(Step.GIVE_UP_ROLE);
+        assertThat(step(2, List.of(2), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.GIVE_UP_ROLE);
+        assertThat(step(2, List.of(1, 2), List.of(), PartitionRegistration.LOST, 1, 2, 3))
+                .isEqualTo(Step.GIVE_UP_ROLE);
+    }
+
+    @Test
+    void itBeginsAgainWhereSomebodyLeads() {
+        assertThat(step(2, List.of(2, 3), List.of(), PartitionRegistration.LOST, 1, 2, 3))
+                .isEqualTo(Step.BEGIN_AGAIN);
+        assertThat(step(2, List.of(2, 3), List.of(), PartitionRegistration.LOST, 1, 3))
+                .isEqualTo(Step.WAIT);
+        assertThat(step(-1, List.of(2, 3), List.of(), PartitionRegistration.LOST, 1, 2, 3))
+                .isEqualTo(Step.WAIT);
+    }
+}

@@ -1,0 +1,42 @@
+package io.moldau.broker.share;
+
+/// Settings that a test changes while it runs, the same for all groups.
+public final class TestShareSettings implements ShareGroupSettings {
+
+    public volatile OffsetReset offsetReset = new OffsetReset.Earliest();
+    public volatile int recordLockDurationMs = 30_000;
+    public volatile int deliveryCountLimit = 5;
+    public volatile int partitionMaxRecordLocks = 2000;
+    public volatile boolean isReadCommitted;
+    public volatile boolean isRenewAllowed = true;
+
+    @Override
+    public OffsetReset offsetReset(String groupId) {
+        return offsetReset;
+    }
+
+    @Override
+    public int recordLockDurationMs(String groupId) {
+        return recordLockDurationMs;
+    }
+
+    @Override
+    public int deliveryCountLimit(String groupId) {
+        return deliveryCountLimit;
+    }
+
+    @Override
+    public int partitionMaxRecordLocks(String groupId) {
+        return partitionMaxRecordLocks;
+    }
+
+    @Override
+    public boolean isReadCommitted(String groupId) {
+        return isReadCommitted;
+    }
+
+    @Override
+    public boolean isRenewAllowed(String groupId) {
+        return isRenewAllowed;
+    }
+}

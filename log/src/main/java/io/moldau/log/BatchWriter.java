@@ -1,0 +1,119 @@
+package io.moldau.log;
+
+import io.moldau.log.producer.CompletedTransaction;
+import io.moldau.log.producer.EndTransactionMarker;
+import io.moldau.log.recovery.ControlBatches;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.DiskException;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Puts batches that were accepted at the end of a log: [#write] all their bytes, [#enter] each batch where it counts
+/// (index, leader epochs, producers), and [#finish], which lets readers see them.
+///
+/// Used under the log's lock.
+final class BatchWriter {
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogSettings settings;
+    private final LogEpochs epochs;
+    private final LogProducers producers;
+    private final LogSaver saver;
+    private final LogEnvironment environment;
+
+    BatchWriter(
+            LogHome home,
+            LogContent content,
+            LogSettings settings,
+            LogEpochs epochs,
+            LogProducers producers,
+            LogSaver saver,
+            LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.settings = settings;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.saver = saver;
+        this.environment = environment;
+    }
+
+    /// What a control batch says of a producer's transaction, null for every other batch.
+    static @Nullable EndTransactionMarker markerOf(RecordBatch batch) {
+        return batch.hasProducerId() && batch.isControl() ? ControlBatches.marker(batch) : null;
+    }
+
+    /// Writes a region of the buffer, whose position and limit stay as they are.
+    void write(LogSegment active, ByteBuffer buffer, int position, int size) throws IOException {
+        int savedPosition = buffer.position();
+        int savedLimit = buffer.limit();
+        buffer.limit(position + size).position(position);
+        try {
+            active.write(buffer);
+        } finally {
+            buffer.limit(savedLimit).position(savedPosition);
+        }
+    }
+
+    /// @param position in the segment's file
+    void enter(
+            LogSegment active, RecordBatch batch, int position, int leaderEpoch, @Nullable EndTransactionMarker marker)
+            throws IOException {
+        active.index(batch, position, settings.config().indexIntervalBytes());
+        if (leaderEpoch > epochs.history().latestEpoch()) {
+            epochs.assign(leaderEpoch, batch.baseOffset());
+        }
+        if (batch.hasProducerId() && (!batch.isControl() || marker != null)) {
+            var completed = producers.states().append(batch, marker);
+            if (completed != null && completed.aborted()) {
+                addAborted(active, completed);
+                // It may be the segment's first, whose file has a name that the disk does not know yet.
+                home.namesChanged();
+            }
+            if (batch.isTransactional()) {
+                producers.noteTransactions(content.state().view().logStartOffset());
+            } else {
+                producers.noteCount();
+            }
+        }
+    }
+
+    private void addAborted(LogSegment active, CompletedTransaction aborted) throws IOException {
+        long lastStableOffset = producers.states().lastStableOffsetAfter(aborted);
+        try {
+            home.space().withRoom(() -> {
+                active.addAborted(aborted, lastStableOffset);
+                return active;
+            });
+        } catch (IOException e) {
+            if (DiskException.isFull(e)) {
+                undo(active);
+            }
+            throw e;
+        }
+    }
+
+    /// The batches that are being appended were written and entered, at least in part, and cannot be completed.
+    private void undo(LogSegment active) throws IOException {
+        var state = content.state();
+        var view = state.view();
+        active.rewind(view.logEndOffset(), environment.scratch().get());
+        producers.reload(
+                List.of(state.segments()), view.logStartOffset(), view.logEndOffset(), content.highWatermark());
+    }
+
+    /// @param size of all that was written
+    void finish(LogSegment active, int size, long newEnd) throws IOException {
+        active.publish(active.sizeInBytes() + size);
+        producers.appended(size);
+        content.publishAppended(size, newEnd);
+        environment.metrics().appended(size);
+        if (newEnd - content.state().view().recoveryPoint() >= settings.config().flushMessages()) {
+            saver.flushUnderLock();
+        }
+    }
+}

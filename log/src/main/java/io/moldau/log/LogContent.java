@@ -1,0 +1,354 @@
+package io.moldau.log;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.log.recovery.LoadedLog;
+import io.moldau.log.recovery.LogLoader;
+import io.moldau.log.recovery.OpeningState;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.CorruptLogException;
+import java.io.IOException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a log consists of: opens its files on first use, and publishes a new [LogState] with each change.
+///
+/// Its lock is the log's append lock. Whoever changes anything of the log holds it; readers take a state and go on
+/// with that.
+final class LogContent {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogContent.class);
+
+    private static final LogSegment[] NO_SEGMENTS = new LogSegment[0];
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final LogHome home;
+    private final LogSettings settings;
+    private final LogEpochs epochs;
+    private final LogProducers producers;
+    private final LogFlush flush;
+    private final LogEnvironment environment;
+
+    private final OpeningState opening;
+    // Whether the view can be believed before the files are open.
+    private final boolean viewKnown;
+    private volatile LogState state;
+    private volatile long highWatermark;
+    private volatile @Nullable String refusal;
+
+    // Under the lock.
+    private int truncations;
+
+    /// @param summary what is known of the log, null for a partition that has no directory yet
+    LogContent(
+            LogHome home,
+            LogSettings settings,
+            LogEpochs epochs,
+            LogProducers producers,
+            LogFlush flush,
+            LogEnvironment environment,
+            @Nullable LogSummary summary) {
+        this.home = home;
+        this.settings = settings;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.flush = flush;
+        this.environment = environment;
+        if (summary == null) {
+            this.opening = OpeningState.UNKNOWN;
+            this.viewKnown = true;
+            this.state = new LogState(LogView.EMPTY, NO_SEGMENTS, 0, true);
+        } else {
+            this.opening = summary.opening();
+            this.highWatermark = summary.highWatermark();
+            var known = summary.view();
+            this.viewKnown = known != null;
+            // Without a view the log has to be opened before anything is said about it.
+            this.state = new LogState(
+                    known != null ? known : placeholder(summary), NO_SEGMENTS, summary.activeSizeInBytes(), false);
+        }
+    }
+
+    private static LogView placeholder(LogSummary summary) {
+        long start = summary.opening().logStartOffset();
+        long recoveryPoint = Math.max(summary.recoveryPoint(), start);
+        return new LogView(start, recoveryPoint, recoveryPoint, -1, Long.MAX_VALUE, 0, start);
+    }
+
+    // ---- the lock
+
+    void lock() {
+        if (!lock.tryLock()) {
+            environment.metrics().appendLockContended(partition());
+            lock.lock();
+        }
+    }
+
+    void unlock() {
+        lock.unlock();
+    }
+
+    private TopicPartition partition() {
+        return home.topicPartition();
+    }
+
+    // ---- asking
+
+    /// The log as it is now, whether its files are open or not.
+    LogState state() {
+        return state;
+    }
+
+    /// The log as it is now, its files open. Without the lock or with it.
+    LogState opened() {
+        var current = state;
+        if (current.open()) {
+            return current;
+        }
+        lock();
+        try {
+            ensureOpen();
+            return state;
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            unlock();
+        }
+    }
+
+    /// The log's offsets. Opens the files only if a crash left them in doubt.
+    LogView view() {
+        var current = state;
+        return current.open() || viewKnown ? current.view() : opened().view();
+    }
+
+    /// Whether the state can be believed: the files are open, or were closed in order.
+    boolean isKnown() {
+        return state.open() || viewKnown;
+    }
+
+    /// What was known of the log before its files were opened.
+    OpeningState opening() {
+        return opening;
+    }
+
+    /// Why the log cannot be opened; null if it could be, or nobody has tried.
+    @Nullable
+    String refusal() {
+        return state.open() ? null : refusal;
+    }
+
+    // ---- opening
+
+    /// Opens the files, if that has not happened. Under the lock.
+    void ensureOpen() throws IOException {
+        if (state.open()) {
+            return;
+        }
+        home.checkOnline();
+        var before = state.view();
+        var loaded = load();
+        if (loaded.bytesScanned() > 0 || loaded.bytesCut() > 0) {
+            environment.metrics().recovered(partition(), loaded.bytesScanned(), loaded.bytesCut());
+        }
+        epochs.loaded(loaded.epochs(), loaded.epochsChanged(), loaded.logEndOffset());
+        highWatermark = Math.clamp(highWatermark, loaded.logStartOffset(), loaded.logEndOffset());
+        producers.loaded(loaded.producers(), loaded.newestSnapshotOffset());
+        producers.states().onHighWatermark(highWatermark);
+        producers.noteTransactions(loaded.logStartOffset());
+        if (viewKnown && loaded.logEndOffset() != before.logEndOffset()) {
+            LOG.error(
+                    "A log that was clean has another end than remembered partition={} remembered={} found={}",
+                    partition(),
+                    before.logEndOffset(),
+                    loaded.logEndOffset());
+        }
+        if (home.cleanedUpTo() > loaded.logEndOffset()) {
+            // Other records will stand there before long.
+            home.beforeTruncation(loaded.logEndOffset());
+        }
+        if (!viewKnown) {
+            home.noteUnsaved();
+            home.lookForDirectory();
+        }
+        long recoveryPoint = Math.clamp(before.recoveryPoint(), loaded.logStartOffset(), loaded.logEndOffset());
+        // Names that the process before this one made may not be durable either.
+        flush.recoveredUpTo(recoveryPoint);
+        flush.namesChanged();
+        publish(
+                loaded.segments().toArray(LogSegment[]::new),
+                loaded.logStartOffset(),
+                loaded.logEndOffset(),
+                recoveryPoint);
+    }
+
+    /// Reads the files, which cannot get better while the process runs: a log that is refused once is not read again.
+    private LoadedLog load() throws IOException {
+        var refused = refusal;
+        if (refused != null) {
+            throw new CorruptLogException(refused);
+        }
+        try {
+            return new LogLoader(
+                            environment.storage(),
+                            home.directory(),
+                            home.topicId(),
+                            partition().partition(),
+                            opening,
+                            settings.config().indexIntervalBytes(),
+                            environment.producerIdExpirationMs().getAsInt(),
+                            environment.time().milliseconds())
+                    .load();
+        } catch (CorruptLogException e) {
+            LOG.error("A log is refused until the next start partition={} reason={}", partition(), e.getMessage());
+            refusal = String.valueOf(e.getMessage());
+            throw e;
+        }
+    }
+
+    // ---- publishing, under the lock
+
+    /// The log has these segments and offsets from now on.
+    void publish(LogSegment[] segments, long logStartOffset, long logEndOffset, long recoveryPoint) {
+        long size = 0;
+        for (var segment : segments) {
+            size += segment.sizeInBytes();
+        }
+        publish(segments, logStartOffset, logEndOffset, recoveryPoint, size);
+    }
+
+    private void publish(
+            LogSegment[] segments, long logStartOffset, long logEndOffset, long recoveryPoint, long sizeInBytes) {
+        var active = segments.length == 0 ? null : segments[segments.length - 1];
+        var view = new LogView(
+                logStartOffset,
+                logEndOffset,
+                recoveryPoint,
+                epochs.history().latestEpoch(),
+                producers.firstUnstableOffset(),
+                sizeInBytes,
+                active == null ? logStartOffset : active.baseOffset());
+        state = new LogState(view, segments, active == null ? 0 : active.sizeInBytes(), true);
+    }
+
+    /// Other segments hold the same records.
+    void publishSegments(LogSegment[] segments) {
+        var view = state.view();
+        publish(segments, view.logStartOffset(), view.logEndOffset(), view.recoveryPoint());
+    }
+
+    /// The active segment has so many bytes more.
+    void publishAppended(int bytes, long logEndOffset) {
+        var current = state;
+        var view = current.view();
+        publish(
+                current.segments(),
+                view.logStartOffset(),
+                logEndOffset,
+                view.recoveryPoint(),
+                view.sizeInBytes() + bytes);
+    }
+
+    /// The log has these segments and begins at that offset: what lies below cannot be read any more.
+    void beginAt(long logStartOffset, LogSegment[] segments) {
+        flush.beginAt(logStartOffset);
+        epochs.beginAt(logStartOffset);
+        producers.noteTransactions(logStartOffset);
+        var view = state.view();
+        publish(segments, logStartOffset, view.logEndOffset(), Math.max(view.recoveryPoint(), logStartOffset));
+    }
+
+    /// Everything below the offset is durable.
+    void publishRecoveryPoint(long recoveryPoint) {
+        var current = state;
+        var view = current.view();
+        publish(current.segments(), view.logStartOffset(), view.logEndOffset(), recoveryPoint, view.sizeInBytes());
+    }
+
+    /// Leader epochs or transactions have changed, and nothing else.
+    private void publishSame() {
+        publishRecoveryPoint(state.view().recoveryPoint());
+    }
+
+    // ---- leader epochs
+
+    /// A leader with this epoch begins at the log's end.
+    void beginEpoch(int leaderEpoch) {
+        lock();
+        try {
+            var current = state;
+            if (leaderEpoch <= current.view().latestEpoch()) {
+                return;
+            }
+            if (!current.open() && viewKnown) {
+                // No reason to open the files: whoever does so first enters it.
+                epochs.beginOnceOpen(leaderEpoch);
+                state = new LogState(
+                        current.view().withLatestEpoch(leaderEpoch), current.segments(), current.activeSize(), false);
+                return;
+            }
+            ensureOpen();
+            epochs.assign(leaderEpoch, state.view().logEndOffset());
+            publishSame();
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            unlock();
+        }
+    }
+
+    /// Forgets leader epochs that begin there or behind.
+    void forgetEpochsFrom(long offset) {
+        if (epochs.cut(offset)) {
+            publishSame();
+        }
+    }
+
+    // ---- high watermark
+
+    long highWatermark() {
+        return highWatermark;
+    }
+
+    /// One writer: the partition's mailbox. Takes the lock only if a transaction has ended that waits for this.
+    void setHighWatermark(long offset) {
+        if (offset == highWatermark) {
+            return;
+        }
+        highWatermark = offset;
+        home.noteUnsaved();
+        if (producers.awaitsHighWatermark()) {
+            lock();
+            try {
+                producers.states().onHighWatermark(offset);
+                producers.noteTransactions(state.view().logStartOffset());
+                publishSame();
+            } finally {
+                unlock();
+            }
+        }
+    }
+
+    /// The log was cut, and ends or begins elsewhere.
+    void resetHighWatermark(long offset) {
+        highWatermark = offset;
+    }
+
+    // ---- cuts
+
+    /// How often the log was cut, or went to other files.
+    int truncations() {
+        return truncations;
+    }
+
+    /// What was seen of the log before is worth nothing for those who want to replace a part of it.
+    void countTruncation() {
+        truncations++;
+    }
+
+    /// Whether the log is there and has not been cut since. Under the lock.
+    boolean isUnchanged(CleaningView seen) {
+        return !home.isRetired() && seen.truncations() == truncations;
+    }
+}

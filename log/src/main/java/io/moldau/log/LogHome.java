@@ -1,0 +1,310 @@
+package io.moldau.log;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.space.DirectorySpace;
+import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Where a log lives: the partition's own directory, which the first append makes, and the log directory that is in.
+///
+/// Whatever changes the log goes through here first, so that the log directory's [LogJournal] knows of it and a start
+/// after a crash looks at this log; and so do failures, which the log directory answers for.
+///
+/// Changes are made under the log's lock. Any thread may ask where the log is, and report a failure.
+final class LogHome {
+
+    /// Where the log is; changes as a whole when it moves.
+    ///
+    /// @param logDir the log directory
+    /// @param directory the partition's own in it
+    /// @param journal of the log directory
+    record Place(Path logDir, Path directory, LogJournal journal) {}
+
+    // Only to say to the journal who is speaking.
+    private final PartitionLog log;
+    private final TopicPartition topicPartition;
+    private final Uuid topicId;
+    private final LogStorage storage;
+    private final LogFlush flush;
+    private volatile Place place;
+    private volatile boolean hasDirectory;
+    private volatile boolean unsaved;
+    private volatile boolean retired;
+
+    // Both: under the lock.
+    private boolean changeAnnounced;
+    private boolean gapsAnnounced;
+
+    /// @param flush is told of files and names that have to be forced
+    /// @param hasDirectory whether the partition has one already
+    LogHome(
+            PartitionLog log,
+            TopicIdPartition partition,
+            Path logDir,
+            LogJournal journal,
+            LogStorage storage,
+            LogFlush flush,
+            boolean hasDirectory) {
+        this.log = log;
+        this.topicPartition = partition.topicPartition();
+        this.topicId = partition.topicId();
+        this.storage = storage;
+        this.flush = flush;
+        this.place = new Place(logDir, logDir.resolve(topicPartition.toString()), journal);
+        this.hasDirectory = hasDirectory;
+    }
+
+    TopicPartition topicPartition() {
+        return topicPartition;
+    }
+
+    Uuid topicId() {
+        return topicId;
+    }
+
+    Place place() {
+        return place;
+    }
+
+    /// The partition's own directory.
+    Path directory() {
+        return place.directory();
+    }
+
+    boolean hasDirectory() {
+        return hasDirectory;
+    }
+
+    /// Whether the log was closed, given up or deleted.
+    boolean isRetired() {
+        return retired;
+    }
+
+    void retire() {
+        retired = true;
+    }
+
+    // ---- failures
+
+    /// A failing disk takes the directory offline; a log that contradicts itself is refused alone.
+    ///
+    /// @return what to throw
+    RuntimeException failed(IOException e) {
+        return e instanceof CorruptLogException
+                ? new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()))
+                : failedAt(place, e);
+    }
+
+    /// The disk failed where the log was when something began; it may have moved meanwhile.
+    StorageException failedAt(Place there, IOException e) {
+        return there.journal().failed(log, e);
+    }
+
+    /// As [#failed], for a step that leaves the log as it was when the disk is full: that passes.
+    RuntimeException unlessFull(IOException e) {
+        return DiskException.isFull(e) ? space().ranOut(e) : failed(e);
+    }
+
+    void checkOnline() {
+        place.journal().checkOnline();
+    }
+
+    DirectorySpace space() {
+        return place.journal().space();
+    }
+
+    // ---- what the journal is told
+
+    /// To be called before anything is written: the directory exists and its journal knows that the log changes.
+    void beforeChange() throws IOException {
+        checkOnline();
+        if (retired) {
+            throw new ApiException(
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "Partition " + topicPartition + " has been deleted");
+        }
+        if (!changeAnnounced) {
+            place.journal().beforeFirstChange(log);
+            changeAnnounced = true;
+        }
+        if (!hasDirectory) {
+            makeDirectory();
+        }
+        unsaved = true;
+    }
+
+    private void makeDirectory() throws IOException {
+        var directory = directory();
+        space().withRoom(() -> {
+            storage.createDirectories(directory);
+            PartitionMetadataFile.write(storage, directory, topicId);
+            return directory;
+        });
+        flush.written(directory.resolve(PartitionMetadataFile.FILE_NAME));
+        hasDirectory = true;
+    }
+
+    /// The log is about to be cut; offsets at or behind `offset` may be missing from now on.
+    void beforeTruncation(long offset) throws IOException {
+        place.journal().beforeTruncation(log, offset);
+    }
+
+    /// The log begins at `offset` from now on; durable on return.
+    void logStartAdvanced(long offset) throws IOException {
+        place.journal().logStartAdvanced(log, offset);
+    }
+
+    /// The log begins at `offset` from now on, because retention let go of what lies below it.
+    ///
+    /// @return what [#settle] is to be called with before a file goes
+    long logStartMoved(long offset) throws IOException {
+        return place.journal().logStartMoved(log, offset);
+    }
+
+    /// Makes what was said up to that word durable.
+    void settle(long word) throws IOException {
+        place.journal().settle(word);
+    }
+
+    /// Compaction is about to put other segments in the place of some.
+    void beforeReplacement() throws IOException {
+        place.journal().gapsMayCome(log);
+    }
+
+    /// The leader sent batches with offsets missing between them, as compaction leaves them.
+    void beforeGaps() throws IOException {
+        if (!gapsAnnounced) {
+            place.journal().gapsMayCome(log);
+            gapsAnnounced = true;
+        }
+    }
+
+    /// A segment is complete.
+    void rolled() {
+        place.journal().rolled(log);
+    }
+
+    /// Up to where the log has been compacted, -1 if it never was.
+    long cleanedUpTo() {
+        return place.journal().cleanedUpTo(log);
+    }
+
+    /// The log has been compacted up to `offset`.
+    void cleaned(long offset) {
+        place.journal().cleaned(log, offset);
+    }
+
+    /// Makes what [#cleaned] said durable.
+    void saveCleanedUpTo() throws IOException {
+        place.journal().saveCleanedUpTo();
+    }
+
+    // ---- what the log directory remembers
+
+    /// Whether the log directory remembers something else than the log is now.
+    boolean isUnsaved() {
+        return unsaved;
+    }
+
+    void noteUnsaved() {
+        unsaved = true;
+    }
+
+    /// The log directory is about to be told all. What changes without the lock meanwhile counts as not told.
+    void beginSave() {
+        unsaved = false;
+    }
+
+    /// The log directory has been told all; the next change is announced to it again.
+    void saved() {
+        changeAnnounced = false;
+    }
+
+    // ---- files
+
+    /// Gives a small file new content, which is forced with the next flush.
+    void write(Path file, byte[] content) throws IOException {
+        storage.replace(file, content, false);
+        flush.written(file);
+    }
+
+    void delete(Path file) throws IOException {
+        letGoOf(file);
+        storage.delete(file);
+    }
+
+    /// A file got or lost a name.
+    void namesChanged() {
+        flush.namesChanged();
+    }
+
+    /// The file is about to go, so there is no reason to force it.
+    void letGoOf(Path file) {
+        flush.gone(file);
+    }
+
+    /// Makes the files of a segment, even if the disk is full.
+    LogSegment createSegment(long baseOffset, long nowMs) throws IOException {
+        var directory = directory();
+        var segment = space().withRoom(() -> LogSegment.create(storage, directory, baseOffset, nowMs));
+        flush.namesChanged();
+        return segment;
+    }
+
+    /// Where a producer snapshot is, or would be.
+    Path snapshot(long offset) {
+        return SegmentFiles.path(directory(), offset, SegmentFiles.PRODUCER_SNAPSHOT);
+    }
+
+    /// Makes the names of the partition's files durable.
+    void sync() throws IOException {
+        storage.syncDirectory(directory());
+    }
+
+    // ---- coming and going
+
+    /// The journal speaks of a log before the log has a directory, so only the disk can tell whether there is one.
+    void lookForDirectory() throws IOException {
+        hasDirectory = storage.exists(directory().resolve(PartitionMetadataFile.FILE_NAME));
+    }
+
+    /// The log is in another log directory now, whose journal knows that it changes.
+    void movedTo(Path logDir, LogJournal journal) {
+        place = new Place(logDir, logDir.resolve(topicPartition.toString()), journal);
+        hasDirectory = true;
+        changeAnnounced = true;
+        unsaved = true;
+    }
+
+    /// Gives the partition's directory a name under which no start takes it for a log.
+    ///
+    /// @return where it is now, null if there never was one
+    @Nullable
+    Path renameForDeletion(String newName) throws IOException {
+        var from = place;
+        if (!hasDirectory || !storage.exists(from.directory())) {
+            return null;
+        }
+        var target = from.logDir().resolve(newName);
+        storage.rename(from.directory(), target);
+        storage.syncDirectory(from.logDir());
+        place = new Place(from.logDir(), target, from.journal());
+        return target;
+    }
+
+    /// The log's directory is about to be given up.
+    void beforeDeletion() throws IOException {
+        place.journal().beforeDeletion(log);
+    }
+}

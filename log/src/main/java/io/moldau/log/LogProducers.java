@@ -1,0 +1,192 @@
+package io.moldau.log;
+
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.producer.ProducerStates;
+import io.moldau.log.recovery.ProducerRecovery;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// What a log knows of its producers, and the snapshots beside its segments that remember it.
+///
+/// Used under the log's lock; any thread may ask for the counts, and whether the high watermark is waited for.
+final class LogProducers {
+
+    // How much may be written before producer states and index entries are saved again: the most a start after a
+    // crash has to read of a log that was being written.
+    private static final int BYTES_BETWEEN_SNAPSHOTS = 64 << 20;
+
+    private final LogHome home;
+    private final LogEnvironment environment;
+    private ProducerStates states = new ProducerStates();
+    private long firstUnstableOffset = Long.MAX_VALUE;
+    private long newestSnapshot = -1;
+    private int bytesSinceSnapshot;
+    private volatile boolean awaitsHighWatermark;
+    private volatile int count;
+    private volatile int openTransactions;
+
+    LogProducers(LogHome home, LogEnvironment environment) {
+        this.home = home;
+        this.environment = environment;
+    }
+
+    ProducerStates states() {
+        return states;
+    }
+
+    /// How many are known.
+    int count() {
+        return count;
+    }
+
+    int openTransactions() {
+        return openTransactions;
+    }
+
+    /// Whether a rise of the high watermark may raise the first unstable offset.
+    boolean awaitsHighWatermark() {
+        return awaitsHighWatermark;
+    }
+
+    /// The first offset of the earliest transaction that is open or ended behind the high watermark, as
+    /// [#noteTransactions] found it.
+    long firstUnstableOffset() {
+        return firstUnstableOffset;
+    }
+
+    /// Takes note of a change of the transactions, for those who ask without the lock.
+    void noteTransactions(long logStartOffset) {
+        long first = states.firstUnstableOffset();
+        firstUnstableOffset = first == Long.MAX_VALUE ? first : Math.max(first, logStartOffset);
+        awaitsHighWatermark = states.awaitsHighWatermark();
+        openTransactions = states.openTransactions();
+        count = states.size();
+    }
+
+    /// Takes note of how many producers there are.
+    void noteCount() {
+        if (states.size() != count) {
+            count = states.size();
+        }
+    }
+
+    void removeExpired(long nowMs) {
+        states.removeExpired(nowMs, environment.producerIdExpirationMs().getAsInt());
+        noteCount();
+    }
+
+    // ---- other producers
+
+    /// The files were opened.
+    ///
+    /// @param snapshot the offset of the newest one, -1 if there is none
+    void loaded(ProducerStates loaded, long snapshot) {
+        states = loaded;
+        newestSnapshot = snapshot;
+    }
+
+    /// Learns the producers from the files anew, for a log that was cut.
+    void reload(List<LogSegment> segments, long logStartOffset, long logEndOffset, long highWatermark)
+            throws IOException {
+        var offsets = snapshotOffsets();
+        states = new ProducerRecovery(
+                        environment.storage(),
+                        home.directory(),
+                        home.topicId(),
+                        home.topicPartition().partition(),
+                        segments,
+                        offsets)
+                .restore(
+                        logStartOffset,
+                        logEndOffset,
+                        Long.MAX_VALUE,
+                        environment.time().milliseconds(),
+                        environment.producerIdExpirationMs().getAsInt());
+        newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
+        states.onHighWatermark(highWatermark);
+        noteTransactions(logStartOffset);
+    }
+
+    private TreeSet<Long> snapshotOffsets() throws IOException {
+        var offsets = new TreeSet<Long>();
+        for (var name : environment.storage().list(home.directory())) {
+            long offset = SegmentFiles.offsetOf(name, SegmentFiles.PRODUCER_SNAPSHOT);
+            if (offset >= 0) {
+                offsets.add(offset);
+            }
+        }
+        return offsets;
+    }
+
+    /// Forgets all of them, with their snapshots, for a log that is empty.
+    void clear() throws IOException {
+        for (long snapshot : snapshotOffsets()) {
+            home.delete(home.snapshot(snapshot));
+        }
+        newestSnapshot = -1;
+        states = new ProducerStates();
+    }
+
+    // ---- snapshots
+
+    /// The offset of the newest one, -1 if there is none.
+    long newestSnapshot() {
+        return newestSnapshot;
+    }
+
+    /// So many bytes of records came.
+    void appended(int bytes) {
+        bytesSinceSnapshot += bytes;
+    }
+
+    /// Whether a start after a crash would have much to read.
+    boolean isSnapshotDue() {
+        return bytesSinceSnapshot >= BYTES_BETWEEN_SNAPSHOTS;
+    }
+
+    /// Writes down what is known now, at the log's end.
+    void takeSnapshot(long offset, LogState log) throws IOException {
+        if (offset == newestSnapshot) {
+            return;
+        }
+        home.write(
+                home.snapshot(offset),
+                ProducerSnapshot.format(
+                        states,
+                        new ProducerSnapshot.Owner(
+                                home.topicId(), home.topicPartition().partition(), offset)));
+        var replaced = newestSnapshot;
+        newestSnapshot = offset;
+        bytesSinceSnapshot = 0;
+        // One taken in the middle of a segment is only worth keeping until the next.
+        if (replaced >= 0 && !log.isSegmentBase(replaced)) {
+            home.delete(home.snapshot(replaced));
+        }
+    }
+
+    /// Lets go of the snapshot at the beginning of a segment that goes. The newest one is kept: it counts for what
+    /// follows.
+    ///
+    /// @return its file, which there may not be; null if it is kept
+    @Nullable
+    Path letGoOfSnapshot(long offset) {
+        if (offset == newestSnapshot) {
+            return null;
+        }
+        var file = home.snapshot(offset);
+        home.letGoOf(file);
+        return file;
+    }
+
+    /// The log is in another directory.
+    ///
+    /// @param snapshot the offset of the newest one there, -1 if there is none
+    void moved(long snapshot) {
+        newestSnapshot = snapshot;
+    }
+}

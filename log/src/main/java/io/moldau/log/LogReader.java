@@ -1,0 +1,332 @@
+package io.moldau.log;
+
+import io.moldau.common.ApiException;
+import io.moldau.log.scrub.Damage;
+import io.moldau.log.scrub.ReadGuard;
+import io.moldau.log.scrub.SegmentCheck;
+import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds records in a log: by offset for fetches, by time for look-ups. Gives out only what this process wrote or has
+/// checked, and takes note of damage ([ReadGuard]).
+///
+/// Any thread; takes no lock, except where something looks damaged. Works on the [LogState] it finds, and begins again
+/// with the next one if a segment goes meanwhile.
+final class LogReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogEpochs epochs;
+    private final ReadGuard guard;
+    private final LogEnvironment environment;
+
+    LogReader(LogHome home, LogContent content, LogEpochs epochs, ReadGuard guard, LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.epochs = epochs;
+        this.guard = guard;
+        this.environment = environment;
+    }
+
+    // ---- by offset
+
+    /// Finds the bytes to send for a fetch. Takes no lock.
+    ///
+    /// @param maxBytes how much is wanted
+    /// @param upToOffset exclusive: the high watermark or the last stable offset for a consumer
+    /// @param atLeastOneBatch whether the first batch is returned whole even if it is larger than `maxBytes`;
+    ///     else nothing is returned then
+    ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
+        while (true) {
+            var current = content.opened();
+            var view = current.view();
+            if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
+                return new ReadOutcome.OutOfRange(view.logStartOffset(), view.logEndOffset());
+            }
+            long bound = Math.min(upToOffset, view.logEndOffset());
+            if (offset >= bound) {
+                return new ReadOutcome.Slice(LogSlice.empty());
+            }
+            home.checkOnline();
+            try {
+                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch);
+                if (slice != null) {
+                    return new ReadOutcome.Slice(slice);
+                }
+            } catch (IOException e) {
+                if (current.segments() == content.state().segments()) {
+                    throw home.failed(e);
+                }
+            }
+            // The segment went while we were looking: look again at what is there now.
+        }
+    }
+
+    private @Nullable LogSlice slice(LogState current, long offset, int maxBytes, long bound, boolean atLeastOneBatch)
+            throws IOException {
+        var segments = current.segments();
+        var scratch = environment.scratch().get();
+        for (int i = Math.max(current.floor(offset), 0); i < segments.length; i++) {
+            var segment = segments[i];
+            boolean last = i == segments.length - 1;
+            if (segment.baseOffset() >= bound) {
+                break;
+            }
+            if (!segment.tryRetain()) {
+                return null;
+            }
+            boolean handedOut = false;
+            try {
+                int size = last ? current.activeSize() : segment.sizeInBytes();
+                var header = segment.headers(scratch);
+                int start = segment.positionOf(offset, size, header);
+                int end = size;
+                if (start < 0 || !isChecked(segment, header, start, offset, maxBytes, size)) {
+                    var admission = admit(current, i, offset, maxBytes);
+                    if (admission == null) {
+                        continue;
+                    }
+                    start = admission.start();
+                    end = admission.end();
+                }
+                if (last ? bound < current.view().logEndOffset() : bound < segments[i + 1].baseOffset()) {
+                    int boundary = segment.positionOf(bound, size, header);
+                    end = boundary < 0 ? end : Math.min(end, boundary);
+                }
+                int available = end - start;
+                int length = Math.min(available, Math.max(maxBytes, 0));
+                if (length < available) {
+                    int first = header.moveTo(start, end) ? header.sizeInBytes() : 0;
+                    if (first > length) {
+                        length = atLeastOneBatch ? first : 0;
+                    }
+                }
+                if (length <= 0) {
+                    return LogSlice.empty();
+                }
+                handedOut = true;
+                return new LogSlice(segment, start, length);
+            } finally {
+                if (!handedOut) {
+                    segment.release();
+                }
+            }
+        }
+        return LogSlice.empty();
+    }
+
+    /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.
+    List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
+        var current = content.opened();
+        var segments = current.segments();
+        var found = new ArrayList<AbortedTransaction>();
+        try {
+            for (int i = Math.max(current.floor(fromOffset), 0); i < segments.length; i++) {
+                for (var entry : segments[i].transactionIndex().entries()) {
+                    if (entry.lastOffset() >= fromOffset && entry.firstOffset() < upToOffset) {
+                        found.add(new AbortedTransaction(entry.producerId(), entry.firstOffset()));
+                    }
+                    if (entry.lastStableOffset() >= upToOffset) {
+                        // Whatever ended later began behind the bound.
+                        return found;
+                    }
+                }
+            }
+            return found;
+        } catch (IOException e) {
+            throw home.failed(e);
+        }
+    }
+
+    // ---- by time
+
+    /// What a look-up by time asks of the log in one state of it.
+    private interface Search {
+        @Nullable
+        TimestampAndOffset in(TimeLookup lookup) throws IOException;
+    }
+
+    private @Nullable TimestampAndOffset lookUp(Search search) {
+        while (true) {
+            var current = content.opened();
+            var view = current.view();
+            var lookup = new TimeLookup(
+                    current.segments(),
+                    current.activeSize(),
+                    view.logStartOffset(),
+                    (segment, offset, bytes) -> checked(current, segment, offset, bytes),
+                    environment.scratch().get());
+            try {
+                return search.in(lookup);
+            } catch (IOException e) {
+                if (current.segments() == content.state().segments()) {
+                    throw home.failed(e);
+                }
+            }
+            // A segment went while we were looking: look again at what is there now.
+        }
+    }
+
+    private ReadGuard.@Nullable Admission checked(LogState current, int index, long offset, int maxBytes)
+            throws IOException {
+        var segment = current.segments()[index];
+        int size = current.sizeOf(index);
+        long from = guard.behindHopeless(segment, offset);
+        var header = segment.headers(environment.scratch().get());
+        int start = segment.positionOf(from, size, header);
+        return start >= 0 && isChecked(segment, header, start, from, maxBytes, size)
+                ? new ReadGuard.Admission(start, (int) Math.min(size, start + (long) maxBytes), null, List.of())
+                : admit(current, index, from, maxBytes);
+    }
+
+    /// The first record whose time is at or behind `timestamp`, exact also inside a compressed batch; null if
+    /// there is none below `upToOffset`.
+    ///
+    /// @throws ApiException if records are damaged among which it may be
+    @Nullable
+    TimestampAndOffset offsetForTimestamp(long timestamp, long upToOffset) {
+        var found = lookUp(lookup -> lookup.firstAtOrBehind(timestamp));
+        return found != null && found.offset() < upToOffset ? found : null;
+    }
+
+    /// The timestamp of the first record at or behind `offset`, -1 if there is none below `upToOffset`. Reads the disk.
+    long timestampAt(long offset, long upToOffset) {
+        long from = Math.max(offset, content.view().logStartOffset());
+        var found = from >= upToOffset ? null : lookUp(lookup -> lookup.at(from));
+        return found != null && found.offset() < upToOffset ? found.timestamp() : RecordBatch.NO_TIMESTAMP;
+    }
+
+    /// The first record with the greatest timestamp in the log, null if no record has one.
+    @Nullable
+    TimestampAndOffset maxTimestamp() {
+        return lookUp(TimeLookup::greatest);
+    }
+
+    // ---- what is given out
+
+    private boolean isChecked(LogSegment segment, BatchHeader header, int start, long offset, int maxBytes, int size)
+            throws IOException {
+        int end = (int) Math.min(size, start + Math.max(maxBytes, 1L));
+        var checked = segment.checkedRegions();
+        return switch (checked.of(start, end, size, environment.time().nanoseconds(), environment.checkedForNanos())) {
+            case WRITTEN -> true;
+            // The batch that holds the offset may stand before, where nobody has looked, and not look like it any more.
+            case CHECKED -> header.moveTo(start, size) && header.baseOffset() <= offset;
+            case UNKNOWN -> false;
+        };
+    }
+
+    /// Checks what a reader is to be given; null if the segment has nothing at or behind the offset.
+    private ReadGuard.@Nullable Admission admit(LogState current, int index, long offset, int maxBytes)
+            throws IOException {
+        var segment = current.segments()[index];
+        var admission = guard.admit(
+                segment,
+                bounds(current, index),
+                offset,
+                maxBytes,
+                environment.checking().get());
+        if (admission != null && (!admission.found().isEmpty() || admission.start() < 0)) {
+            // Not while the log could be cut: what looks like damage may be what came after the cut.
+            admission = confirm(segment, offset, maxBytes);
+        }
+        if (admission != null && admission.start() < 0) {
+            var stoppedAt = admission.stoppedAt();
+            if (stoppedAt == null) {
+                // Nothing is behind what is damaged, and that is below the offset.
+                return null;
+            }
+            throw ReadGuard.refusal(stoppedAt);
+        }
+        return admission;
+    }
+
+    private SegmentCheck.Bounds bounds(LogState current, int index) {
+        return new SegmentCheck.Bounds(current.sizeOf(index), current.endOf(index), epochs.history());
+    }
+
+    private ReadGuard.@Nullable Admission confirm(LogSegment segment, long offset, int maxBytes) throws IOException {
+        content.lock();
+        try {
+            var current = content.state();
+            int index = current.indexOf(segment);
+            if (index < 0) {
+                throw new ClosedChannelException();
+            }
+            var admission = guard.admit(
+                    segment,
+                    bounds(current, index),
+                    offset,
+                    maxBytes,
+                    environment.checking().get());
+            if (admission != null) {
+                noteDamage(admission.found());
+            }
+            return admission;
+        } finally {
+            content.unlock();
+        }
+    }
+
+    private void noteDamage(List<Damage> found) {
+        long start = content.state().view().logStartOffset();
+        // What lies below the start may be torn: nobody has seen to it that it was forced.
+        var ofUse = found.stream()
+                .filter(damage -> !damage.ofRecords() || damage.toOffset() > start)
+                .toList();
+        for (var damage : guard.found(ofUse)) {
+            if (damage.ofRecords()) {
+                LOG.error(
+                        "A file is damaged, and readers are not given what may be wrong partition={} offsets={}-{}"
+                                + " file={}",
+                        home.topicPartition(),
+                        damage.fromOffset(),
+                        damage.toOffset(),
+                        damage.what());
+            } else {
+                LOG.warn(
+                        "A file beside the records is damaged, and is made again partition={} file={}",
+                        home.topicPartition(),
+                        damage.what());
+            }
+            environment.metrics().damaged(home.topicPartition(), damage);
+        }
+    }
+
+    /// Takes note of what a check of a segment found, unless the log was cut or the segment replaced since.
+    void damaged(CleaningView seen, LogSegment segment, List<Damage> found) {
+        content.lock();
+        try {
+            if (content.isUnchanged(seen) && content.state().indexOf(segment) >= 0) {
+                noteDamage(found);
+            }
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// Whether nobody was found who has damaged records sound.
+    void hopeless(Damage damage, boolean isHopeless) {
+        content.lock();
+        try {
+            guard.hopeless(damage, isHopeless);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// What is known to be damaged in the log's files, and not mended yet.
+    List<Damage> damages() {
+        return guard.damages();
+    }
+}

@@ -1,0 +1,122 @@
+package io.moldau.log;
+
+import io.moldau.log.scrub.ReadGuard;
+import io.moldau.log.space.SpaceLevel;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Lets go of a log's oldest segments when they are too old, too many or below the log start.
+///
+/// One caller at a time. Looks at the files without the log's lock, and takes it to publish what is left.
+final class LogRetention {
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogSettings settings;
+    private final ReadGuard guard;
+    private final ActiveSegment activeSegment;
+    private final DoomedSegments doomed;
+    private final LogMetrics metrics;
+    private final RetentionScan scan;
+
+    LogRetention(
+            LogHome home,
+            LogContent content,
+            LogSettings settings,
+            ReadGuard guard,
+            ActiveSegment activeSegment,
+            DoomedSegments doomed,
+            LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.settings = settings;
+        this.guard = guard;
+        this.activeSegment = activeSegment;
+        this.doomed = doomed;
+        this.metrics = environment.metrics();
+        this.scan = new RetentionScan(environment.storage(), home.topicPartition());
+    }
+
+    /// What keeps old segments, as the last [#deleteOldSegments] found; null if nothing does.
+    @Nullable
+    HeldRetention held() {
+        return scan.held();
+    }
+
+    /// Holds the lock for no file but that of a new active segment.
+    ///
+    /// @return how many segments nobody reads from now on
+    int deleteOldSegments(long nowMs) {
+        if (home.isRetired() || !home.hasDirectory() || !content.isKnown()) {
+            return 0;
+        }
+        var config = settings.config();
+        var seen = content.state();
+        try {
+            if (!seen.open() && !scan.mayHaveOld(home.directory(), seen.view(), config, nowMs)) {
+                return 0;
+            }
+            seen = content.opened();
+            int count = scan.deletable(seen, config, content.highWatermark(), nowMs);
+            if (count == seen.segments().length - 1 && isAllDeleted(seen)) {
+                count++;
+            }
+            return count == 0 ? 0 : letGo(seen, count, nowMs);
+        } catch (IOException e) {
+            if (home.isRetired() || seen.segments() != content.state().segments()) {
+                // Its files went while they were looked at. The next round sees what is there then.
+                return 0;
+            }
+            throw home.unlessFull(e);
+        }
+    }
+
+    /// Whether the newest segment is worth nothing either, and space is short.
+    private boolean isAllDeleted(LogState seen) {
+        var view = seen.view();
+        return home.space().level() != SpaceLevel.AMPLE
+                && view.logStartOffset() == view.logEndOffset()
+                && seen.activeSize() > 0;
+    }
+
+    private int letGo(LogState seen, int wanted, long nowMs) throws IOException {
+        content.lock();
+        try {
+            var state = content.state();
+            var view = state.view();
+            var segments = state.segments();
+            int count = wanted;
+            if (home.isRetired()
+                    || segments.length < count
+                    || !Arrays.equals(segments, 0, count, seen.segments(), 0, count)) {
+                return 0;
+            }
+            if (count == segments.length && view.logEndOffset() != seen.view().logEndOffset()) {
+                count--;
+            }
+            if (count == 0) {
+                return 0;
+            }
+            home.beforeChange();
+            if (count == segments.length) {
+                activeSegment.roll(view.logEndOffset(), nowMs);
+                // The log must not look as if it had been lost, so what is left of it comes first.
+                home.sync();
+                segments = content.state().segments();
+            }
+            long start = Math.max(view.logStartOffset(), segments[count].baseOffset());
+            long word = home.logStartMoved(start);
+            content.beginAt(start, Arrays.copyOfRange(segments, count, segments.length));
+            guard.gone(List.of(segments).subList(0, count));
+            for (int i = 0; i < count; i++) {
+                metrics.segmentDeleted(home.topicPartition(), segments[i].sizeInBytes());
+                doomed.addLater(segments[i], nowMs, word);
+            }
+            return count;
+        } finally {
+            content.unlock();
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.moldau.log;
+
+import io.moldau.log.PartitionLog.SummarySink;
+import io.moldau.log.recovery.LogDigest;
+import io.moldau.log.recovery.OpeningState;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a log durable, and tells the log directory what to remember of it.
+///
+/// Takes the log's lock itself, except where a method says that the caller has it. Waits for the disk without it, so
+/// that appends go on.
+final class LogSaver {
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogSettings settings;
+    private final LogEpochs epochs;
+    private final LogProducers producers;
+    private final LogFlush flush;
+    private final LogEnvironment environment;
+
+    LogSaver(
+            LogHome home,
+            LogContent content,
+            LogSettings settings,
+            LogEpochs epochs,
+            LogProducers producers,
+            LogFlush flush,
+            LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.settings = settings;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.flush = flush;
+        this.environment = environment;
+    }
+
+    // ---- flushing
+
+    /// Whether `flush.ms` has passed since the last flush, with something to flush.
+    boolean isDue(long nowMs) {
+        long flushMs = settings.config().flushMs();
+        var view = content.state().view();
+        return flushMs != Long.MAX_VALUE
+                && view.recoveryPoint() < view.logEndOffset()
+                && nowMs - flush.forcedUpToMs() >= flushMs;
+    }
+
+    /// Makes everything that is in the log now durable, and moves the recovery point.
+    void flush() {
+        openUnflushed(content.state().view().recoveryPoint());
+        flushUpTo(LogFlush.Extent.ALL, Long.MAX_VALUE);
+    }
+
+    /// Makes the records that are in the log now durable; what can be built again from them is left for later.
+    void flushRecords() {
+        openUnflushed(flush.flushedUpTo());
+        flushUpTo(LogFlush.Extent.RECORDS, Long.MAX_VALUE);
+    }
+
+    /// The process before this one may have written something and not have come to flushing it.
+    private void openUnflushed(long flushedUpTo) {
+        var current = content.state();
+        if (!current.open()
+                && (!content.isKnown() || flushedUpTo < current.view().logEndOffset())) {
+            content.opened();
+        }
+    }
+
+    /// Makes what lies before the active segment durable.
+    void flushInactive() {
+        var current = content.state();
+        if (current.open() && current.view().recoveryPoint() < current.view().activeSegmentBaseOffset()) {
+            flushUpTo(LogFlush.Extent.ALL, current.view().activeSegmentBaseOffset());
+        }
+    }
+
+    private void flushUpTo(LogFlush.Extent extent, long offset) {
+        LogFlush.Plan plan;
+        LogHome.Place place;
+        content.lock();
+        try {
+            plan = plan(extent, offset);
+            place = home.place();
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            content.unlock();
+        }
+        if (plan == null) {
+            return;
+        }
+        try {
+            flush.force(plan, place.directory(), place.logDir());
+            content.lock();
+            try {
+                done(plan);
+            } finally {
+                content.unlock();
+            }
+        } catch (IOException e) {
+            // The log may have moved to another directory meanwhile.
+            throw home.failedAt(place, e);
+        } finally {
+            plan.release();
+        }
+    }
+
+    /// [#flush] for a caller that has the log's lock, and keeps it while it waits for the disk.
+    void flushUnderLock() throws IOException {
+        var plan = plan(LogFlush.Extent.ALL, Long.MAX_VALUE);
+        if (plan != null) {
+            try {
+                var place = home.place();
+                flush.force(plan, place.directory(), place.logDir());
+                done(plan);
+            } finally {
+                plan.release();
+            }
+        }
+    }
+
+    private LogFlush.@Nullable Plan plan(LogFlush.Extent extent, long upTo) throws IOException {
+        var current = content.state();
+        if (!current.open() || home.isRetired() || !home.hasDirectory()) {
+            return null;
+        }
+        home.checkOnline();
+        if (extent == LogFlush.Extent.ALL) {
+            epochs.save();
+        }
+        return flush.plan(extent, current.view(), current.segments(), upTo);
+    }
+
+    private void done(LogFlush.Plan plan) {
+        boolean durable = flush.done(plan);
+        if (durable
+                && plan.extent() == LogFlush.Extent.ALL
+                && plan.endOffset() > content.state().view().recoveryPoint()) {
+            home.noteUnsaved();
+            content.publishRecoveryPoint(plan.endOffset());
+        }
+    }
+
+    // ---- saving
+
+    /// Tells the sink what the log directory should remember, after saving what goes with it.
+    ///
+    /// @param owner of the directory that is to remember it
+    void save(LogJournal owner, SummarySink sink) {
+        if (!home.isUnsaved()) {
+            return;
+        }
+        content.lock();
+        try {
+            if (home.place().journal() != owner) {
+                return;
+            }
+            if (home.isRetired() || !home.hasDirectory()) {
+                home.beginSave();
+                return;
+            }
+            saveStates();
+            home.beginSave();
+            sink.accept(summary());
+            home.saved();
+        } catch (IOException e) {
+            home.noteUnsaved();
+            throw home.unlessFull(e);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    private void saveStates() throws IOException {
+        var current = content.state();
+        if (current.open()) {
+            epochs.save();
+            var segments = current.segments();
+            if (producers.isSnapshotDue() && segments.length > 0) {
+                producers.takeSnapshot(current.view().logEndOffset(), current);
+                segments[segments.length - 1].writeIndexes();
+            }
+        }
+    }
+
+    /// What the log directory should remember of the log as it is now. Under the log's lock.
+    LogSummary summary() throws IOException {
+        var current = content.state();
+        var view = current.view();
+        boolean known = content.isKnown();
+        return new LogSummary(
+                home.topicId(),
+                known ? view : null,
+                view.recoveryPoint(),
+                content.highWatermark(),
+                current.activeSize(),
+                known ? openingAfter(current) : content.opening());
+    }
+
+    private OpeningState openingAfter(LogState current) throws IOException {
+        var view = current.view();
+        var before = content.opening();
+        return new OpeningState(
+                true,
+                view.logEndOffset(),
+                view.logEndOffset(),
+                view.logStartOffset(),
+                true,
+                true,
+                before.mayHaveGaps(),
+                view.sizeInBytes(),
+                current.open() ? digest(current) : before.digest());
+    }
+
+    private LogDigest digest(LogState current) throws IOException {
+        return LogDigest.of(
+                List.of(current.segments()),
+                epochs.history(),
+                current.view(),
+                environment.scratch().get());
+    }
+}

@@ -1,0 +1,234 @@
+package io.moldau.log;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.scrub.ReadGuard;
+import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.LogSegment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Takes records from the ends of a log: cuts what a follower's leader does not have, begins anew elsewhere, and lets
+/// the log begin behind records that are to be deleted.
+///
+/// Takes the log's lock, except in [#beginBeforeLogStart].
+final class LogTruncation {
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogEpochs epochs;
+    private final LogProducers producers;
+    private final LogFlush flush;
+    private final ReadGuard guard;
+    private final DoomedSegments doomed;
+    private final LogEnvironment environment;
+
+    LogTruncation(
+            LogHome home,
+            LogContent content,
+            LogEpochs epochs,
+            LogProducers producers,
+            LogFlush flush,
+            ReadGuard guard,
+            DoomedSegments doomed,
+            LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.flush = flush;
+        this.guard = guard;
+        this.doomed = doomed;
+        this.environment = environment;
+    }
+
+    // ---- from the end
+
+    /// Cuts the log so that it ends at `offset`, or before the batch that holds it, or where the last batch before it
+    /// ends. Leader epochs that begin there or behind are forgotten, also where the log itself is short enough.
+    void truncateTo(long offset) {
+        content.lock();
+        try {
+            content.ensureOpen();
+            var view = content.state().view();
+            if (offset >= view.logEndOffset()) {
+                // An epoch that began at the end and never got a record says something the leader's log denies.
+                content.forgetEpochsFrom(offset);
+                return;
+            }
+            long end = offset < view.logStartOffset() ? offset : batchBaseAt(offset);
+            if (end > view.logStartOffset()) {
+                end = Math.max(view.logStartOffset(), endBelow(end));
+            }
+            beforeCut(end);
+            if (end <= view.logStartOffset()) {
+                startAgain(end);
+            } else {
+                cut(end);
+            }
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// Where the batch begins that holds the offset: a batch is kept or cut as a whole.
+    private long batchBaseAt(long offset) throws IOException {
+        var state = content.state();
+        var segments = state.segments();
+        var scratch = environment.scratch().get();
+        for (int i = Math.max(state.floor(offset), 0); i < segments.length; i++) {
+            int size = segments[i].sizeInBytes();
+            int position = segments[i].positionOf(offset, size, scratch);
+            var header = new BatchHeader(segments[i].file(), scratch);
+            if (position >= 0 && header.moveTo(position, size)) {
+                return Math.min(offset, header.baseOffset());
+            }
+        }
+        return offset;
+    }
+
+    /// Where the last batch below `end` ends. Compaction may have left a hole there, and a log must not end in one: the
+    /// next start could not tell it from a loss.
+    private long endBelow(long end) throws IOException {
+        var state = content.state();
+        int i = state.floor(end - 1);
+        if (i < 0) {
+            return end;
+        }
+        var segment = state.segments()[i];
+        int size = segment.sizeInBytes();
+        var scratch = environment.scratch().get();
+        int position = segment.positionOf(end - 1, size, scratch);
+        var header = new BatchHeader(segment.file(), scratch);
+        if (position >= 0 && header.moveTo(position, size) && header.baseOffset() < end) {
+            return end;
+        }
+        long below = segment.baseOffset();
+        for (int at = 0; header.moveTo(at, size) && header.lastOffset() < end; at = header.nextPosition()) {
+            below = header.lastOffset() + 1;
+        }
+        return below;
+    }
+
+    private void beforeCut(long end) throws IOException {
+        try {
+            home.beforeChange();
+            home.beforeTruncation(end);
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        }
+    }
+
+    private void cut(long end) throws IOException {
+        var state = content.state();
+        var view = state.view();
+        var kept = new ArrayList<>(List.of(state.segments()));
+        var dropped = new ArrayList<LogSegment>();
+        while (kept.size() > 1 && kept.getLast().baseOffset() >= end) {
+            dropped.add(kept.removeLast());
+        }
+        kept.getLast().truncateTo(end, environment.scratch().get());
+        content.countTruncation();
+        flush.cut(end);
+        for (var segment : dropped) {
+            doomed.add(segment);
+        }
+        if (!dropped.isEmpty()) {
+            home.sync();
+        }
+        epochs.cut(end);
+        content.resetHighWatermark(Math.min(content.highWatermark(), end));
+        producers.reload(kept, view.logStartOffset(), end, content.highWatermark());
+        guard.gone(dropped);
+        guard.cut(end);
+        content.publish(
+                kept.toArray(LogSegment[]::new), view.logStartOffset(), end, Math.min(view.recoveryPoint(), end));
+    }
+
+    // ---- anew
+
+    /// Throws everything away; the log is empty and begins at `offset`.
+    void truncateFullyAndStartAt(long offset) {
+        content.lock();
+        try {
+            content.ensureOpen();
+            beforeCut(offset);
+            startAgain(offset);
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    private void startAgain(long offset) throws IOException {
+        // First the word: a crash in between leaves the old segments or the new one, and both fit it.
+        try {
+            home.logStartAdvanced(offset);
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        }
+        content.countTruncation();
+        flush.cut(offset);
+        flush.beginAt(offset);
+        var old = content.state().segments();
+        doomAll(old);
+        guard.gone(List.of(old));
+        producers.clear();
+        producers.noteTransactions(offset);
+        epochs.clear();
+        content.resetHighWatermark(offset);
+        var segment = home.createSegment(offset, environment.time().milliseconds());
+        home.sync();
+        content.publish(new LogSegment[] {segment}, offset, offset, offset);
+    }
+
+    private void doomAll(LogSegment[] segments) throws IOException {
+        // The new segment may get the name of one that retention has let go of.
+        doomed.renameAll();
+        for (var segment : segments) {
+            doomed.add(segment);
+        }
+    }
+
+    /// A log without records gets a file that can hold offsets below its start. A crash before they are written leaves
+    /// an end below the start, with which loading begins again at the start. Under the log's lock.
+    void beginBeforeLogStart(long baseOffset, long nowMs) throws IOException {
+        doomAll(content.state().segments());
+        var segment = home.createSegment(baseOffset, nowMs);
+        home.sync();
+        content.publishSegments(new LogSegment[] {segment});
+    }
+
+    // ---- from the start
+
+    /// Makes everything below `offset` unreadable. Durable on return.
+    ///
+    /// @throws ApiException `OFFSET_OUT_OF_RANGE` behind the high watermark
+    void advanceLogStart(long offset) {
+        content.lock();
+        try {
+            content.ensureOpen();
+            if (offset > content.highWatermark()) {
+                throw new ApiException(
+                        Errors.OFFSET_OUT_OF_RANGE,
+                        "Records of " + home.topicPartition() + " can be deleted up to the high watermark, "
+                                + content.highWatermark() + ", not up to " + offset);
+            }
+            if (offset <= content.state().view().logStartOffset()) {
+                return;
+            }
+            home.beforeChange();
+            home.logStartAdvanced(offset);
+            guard.started(offset);
+            content.beginAt(offset, content.state().segments());
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            content.unlock();
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.moldau.log;
+
+import io.moldau.log.PartitionLog.Vacated;
+import io.moldau.log.scrub.ReadGuard;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Puts other files in the place of a log's while it is used: what compaction or mending made of some segments, or a
+/// copy of all of them in another log directory.
+///
+/// The new files are made without the log's lock from a [CleaningView] of it. The lock is taken here to change them
+/// over, unless the log was cut or deleted meanwhile.
+final class SegmentReplacement {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentReplacement.class);
+
+    private final LogHome home;
+    private final LogContent content;
+    private final LogEpochs epochs;
+    private final LogProducers producers;
+    private final LogFlush flush;
+    private final ReadGuard guard;
+    private final DoomedSegments doomed;
+    private final LogSaver saver;
+    private final LogEnvironment environment;
+
+    SegmentReplacement(
+            LogHome home,
+            LogContent content,
+            LogEpochs epochs,
+            LogProducers producers,
+            LogFlush flush,
+            ReadGuard guard,
+            DoomedSegments doomed,
+            LogSaver saver,
+            LogEnvironment environment) {
+        this.home = home;
+        this.content = content;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.flush = flush;
+        this.guard = guard;
+        this.doomed = doomed;
+        this.saver = saver;
+        this.environment = environment;
+    }
+
+    // ---- some segments
+
+    /// The log as a compaction finds it, null if there are no files. To be closed.
+    @Nullable
+    CleaningView viewForCleaning() {
+        var view = retained(true);
+        if (view != null && view.segments().isEmpty()) {
+            view.close();
+            return null;
+        }
+        return view;
+    }
+
+    /// @return null if the log is gone
+    private @Nullable CleaningView retained(boolean withProducers) {
+        while (true) {
+            var current = content.opened();
+            content.lock();
+            try {
+                if (home.isRetired()) {
+                    return null;
+                }
+                if (current != content.state()) {
+                    continue;
+                }
+                for (var segment : current.segments()) {
+                    segment.retain();
+                }
+                return new CleaningView(
+                        List.of(current.segments()),
+                        current.view(),
+                        current.activeSize(),
+                        current.view().lastStableOffset(content.highWatermark()),
+                        home.cleanedUpTo(),
+                        content.truncations(),
+                        withProducers ? producers.states().lastBatches() : Map.of());
+            } finally {
+                content.unlock();
+            }
+        }
+    }
+
+    /// A segment for compaction to write to. It is no part of the log until [#replace].
+    LogSegment createCleaned(long baseOffset) throws IOException {
+        return LogSegment.createCleaned(
+                environment.storage(),
+                home.directory(),
+                baseOffset,
+                environment.time().milliseconds());
+    }
+
+    /// Puts a compacted segment, complete and forced, in the place of those it was made from. After a crash at any
+    /// point the log has either them or it.
+    ///
+    /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
+    boolean replace(CleaningView seen, List<LogSegment> old, LogSegment cleaned) {
+        try {
+            content.lock();
+            try {
+                var state = content.state();
+                int first = content.isUnchanged(seen) ? state.indexOf(old.getFirst()) : -1;
+                if (first < 0 || first + old.size() >= state.segments().length) {
+                    return false;
+                }
+                home.beforeChange();
+                home.beforeReplacement();
+                exchangeFiles(old, cleaned);
+                var after = new ArrayList<>(List.of(state.segments()));
+                after.subList(first, first + old.size()).clear();
+                after.add(first, cleaned);
+                guard.gone(old);
+                content.publishSegments(after.toArray(LogSegment[]::new));
+            } finally {
+                content.unlock();
+            }
+            // Before other files get names that sort before these: the next start must not take this for unfinished.
+            home.sync();
+            return true;
+        } catch (IOException e) {
+            if (home.isRetired()) {
+                LOG.debug("A log was deleted while it was compacted partition={}", home.topicPartition());
+                return false;
+            }
+            throw home.failed(e);
+        }
+    }
+
+    private void exchangeFiles(List<LogSegment> old, LogSegment cleaned) throws IOException {
+        for (var segment : old) {
+            segment.holdIndexes();
+        }
+        cleaned.renameTo(SegmentFiles.SWAP);
+        for (var segment : old) {
+            segment.renameTo(SegmentFiles.DELETED);
+            doomed.addRenamed(segment, segment.baseOffset() != cleaned.baseOffset());
+        }
+        cleaned.renameTo("");
+    }
+
+    /// Whether what a compaction is making of the log is worthless.
+    boolean hasChangedSince(CleaningView seen) {
+        content.lock();
+        try {
+            return !content.isUnchanged(seen);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// Takes note of a finished compaction, unless the log has been cut or deleted since.
+    void cleaned(CleaningView seen, long upTo) {
+        content.lock();
+        try {
+            if (!content.isUnchanged(seen)) {
+                return;
+            }
+            home.cleaned(upTo);
+        } finally {
+            content.unlock();
+        }
+        try {
+            home.saveCleanedUpTo();
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        }
+    }
+
+    // ---- all of them
+
+    /// The log's files as [FutureLog] copies them. Null if the log is gone. To be closed.
+    @Nullable
+    CleaningView viewForMoving() {
+        return retained(false);
+    }
+
+    /// Goes on with the copy's files, in its directory. Records, offsets and everything else stay what they are; for
+    /// compactions and flushes that are under way it is as if the log had been cut.
+    ///
+    /// @return null if the copy is not ready
+    @Nullable
+    Vacated moveTo(FutureLog copy) {
+        content.opened();
+        content.lock();
+        try {
+            if (home.isRetired()) {
+                return null;
+            }
+            var old = List.of(content.state().segments());
+            var arrived = copy.complete(
+                    old,
+                    saver.summary(),
+                    epochs.history(),
+                    new FutureLog.Demands(flush.flushedUpTo(), producers.newestSnapshot(), content.truncations()));
+            if (arrived == null) {
+                return null;
+            }
+            var left = home.place();
+            doomed.close();
+            home.movedTo(copy.logDir(), copy.journal());
+            flush.moved();
+            epochs.moved();
+            producers.moved(arrived.newestSnapshot());
+            content.countTruncation();
+            content.publishSegments(arrived.segments().toArray(LogSegment[]::new));
+            return new Vacated(left.directory(), left.journal(), old);
+        } catch (IOException e) {
+            throw home.failed(e);
+        } finally {
+            content.unlock();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.moldau.metadata.controller.op;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.common.acl.AclEntry;
+import io.moldau.common.acl.AclFilter;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.AclPermission;
+import io.moldau.common.acl.PatternType;
+import io.moldau.common.acl.ResourceType;
+import io.moldau.metadata.controller.ControllerResult;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RemoveAccessControlEntryRecord;
+import io.moldau.wire.message.DeleteAclsRequestData;
+import io.moldau.wire.message.DeleteAclsRequestData.DeleteAclsFilter;
+import io.moldau.wire.message.DeleteAclsResponseData;
+import io.moldau.wire.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import io.moldau.wire.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Removes the rules that filters find (KIP-140). A rule that several of them find is told in the answer to each, and
+/// removed once.
+public final class DeleteAcls {
+
+    public ControllerResult<DeleteAclsResponseData> plan(MetadataImage image, DeleteAclsRequestData request) {
+        Set<Uuid> found = new LinkedHashSet<>();
+        List<DeleteAclsFilterResult> results = new ArrayList<>();
+        for (DeleteAclsFilter asked : request.filters()) {
+            AclFilter filter = filter(asked);
+            if (filter.isUnknown()) {
+                results.add(new DeleteAclsFilterResult()
+                        .setErrorCode(Errors.INVALID_REQUEST.code())
+                        .setErrorMessage(
+                                filter.resourceType() == ResourceType.UNKNOWN
+                                                || filter.patternType() == PatternType.UNKNOWN
+                                        ? "Unknown patternFilter."
+                                        : "Unknown entryFilter."));
+                continue;
+            }
+            List<DeleteAclsMatchingAcl> matching = new ArrayList<>();
+            image.security().acls().entries().forEach((id, entry) -> {
+                if (filter.matches(entry)) {
+                    found.add(id);
+                    matching.add(matching(entry));
+                }
+            });
+            results.add(new DeleteAclsFilterResult().setErrorMessage(null).setMatchingAcls(matching));
+        }
+        if (found.size() > CreateAcls.MAX_RECORDS) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "Cannot remove more than " + CreateAcls.MAX_RECORDS + " acls in a single delete operation.");
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        found.forEach(id -> records.add(MetadataRecords.of(RemoveAccessControlEntryRecord.newBuilder()
+                .setId(MetadataRecords.id(id))
+                .build())));
+        return ControllerResult.atomic(records, new DeleteAclsResponseData().setFilterResults(results));
+    }
+
+    private static AclFilter filter(DeleteAclsFilter asked) {
+        return new AclFilter(
+                ResourceType.forCode(asked.resourceTypeFilter()),
+                asked.resourceNameFilter(),
+                PatternType.forCode(asked.patternTypeFilter()),
+                asked.principalFilter(),
+                asked.hostFilter(),
+                AclOperation.forCode(asked.operation()),
+                AclPermission.forCode(asked.permissionType()));
+    }
+
+    private static DeleteAclsMatchingAcl matching(AclEntry entry) {
+        return new DeleteAclsMatchingAcl()
+                .setErrorMessage(null)
+                .setResourceType(entry.resourceType().code())
+                .setResourceName(entry.resourceName())
+                .setPatternType(entry.patternType().code())
+                .setPrincipal(entry.principal())
+                .setHost(entry.host())
+                .setOperation(entry.operation().code())
+                .setPermissionType(entry.permission().code());
+    }
+}

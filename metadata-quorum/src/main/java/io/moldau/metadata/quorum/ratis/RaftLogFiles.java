@@ -1,0 +1,224 @@
+package io.moldau.metadata.quorum.ratis;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
+import org.jspecify.annotations.Nullable;
+
+/// Reads Ratis' log before Ratis does, which cuts it at the first damage and deletes a file whose beginning is damaged.
+/// Changes nothing.
+///
+/// What a crash leaves is the beginning of an entry at the end of the newest file. Anything else is damage.
+final class RaftLogFiles {
+
+    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.UTF_8);
+    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+    private static final int CRC_BYTES = 4;
+    private static final int OPEN_END = -1;
+
+    /// @param first index of the first entry, -1 if there is none
+    /// @param last index of the last one
+    /// @param lastTerm its term
+    /// @param seals of its files, as far as they are committed
+    /// @param obsolete files before a hole that a snapshot covers: Ratis would stumble over it
+    record Contents(long first, long last, long lastTerm, List<Seal> seals, List<Path> obsolete) {}
+
+    /// What the file that begins with entry `start` holds up to entry `end`, in one number: committed entries never
+    /// change.
+    record Seal(long start, long end, long digest) {}
+
+    private record Segment(Path path, long start, long end) {}
+
+    private record Entry(long term, long index, int crc, int next) {}
+
+    private final CommitMark.@Nullable Mark mark;
+    private final boolean mayBeTorn;
+    private final Map<Long, Seal> expected = new HashMap<>();
+    private final List<Seal> seals = new ArrayList<>();
+    private long first = -1;
+    private long last = -1;
+    private long lastTerm;
+
+    private RaftLogFiles(CommitMark.@Nullable Mark mark, List<Seal> known) {
+        this.mark = mark;
+        known.forEach(seal -> expected.put(seal.start(), seal));
+        // After the machine failed, whatever was not forced may look like anything.
+        this.mayBeTorn = mark == null || mark.machineRun() == 0 || mark.machineRun() != CommitMark.machineRun();
+    }
+
+    /// @param mark up to where the log must be whole whatever happened; null if that is not known
+    /// @param covered the last entry that a snapshot stands for, -1 if there is none
+    /// @param known what an earlier look found
+    /// @throws IOException if a file is damaged, missing or another one, with its name
+    static Contents read(Path directory, CommitMark.@Nullable Mark mark, long covered, List<Seal> known)
+            throws IOException {
+        var reading = new RaftLogFiles(mark, known);
+        List<Segment> segments = segments(directory);
+        List<Path> obsolete = new ArrayList<>();
+        for (int i = 0; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            if (i > 0 && segment.start() > reading.last + 1 && segment.start() <= covered + 1) {
+                // A snapshot was installed, or a file that nobody needs any more was lost.
+                reading.first = -1;
+                obsolete.clear();
+                segments.subList(0, i).forEach(before -> obsolete.add(before.path()));
+            } else if (i > 0 && segment.start() != reading.last + 1) {
+                throw new IOException(segment.path() + " begins with entry " + segment.start()
+                        + ", but the file before it ends with entry " + reading.last + ": one between them is missing");
+            }
+            reading.read(segment, i == segments.size() - 1);
+        }
+        return new Contents(reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete);
+    }
+
+    private static List<Segment> segments(Path directory) throws IOException {
+        List<Segment> segments = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                String name = String.valueOf(file.getFileName());
+                Matcher closed = CLOSED.matcher(name);
+                Matcher open = OPEN.matcher(name);
+                if (closed.matches()) {
+                    segments.add(new Segment(file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
+                } else if (open.matches() && Files.size(file) > 0) {
+                    segments.add(new Segment(file, Long.parseLong(open.group(1)), OPEN_END));
+                }
+            }
+        }
+        segments.sort(Comparator.comparingLong(Segment::start));
+        return segments;
+    }
+
+    private void read(Segment segment, boolean isNewest) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment.path());
+        int filled = bytes.length;
+        while (filled > 0 && bytes[filled - 1] == 0) {
+            filled--;
+        }
+        long next = segment.start();
+        long digest = 0;
+        Seal known = expected.get(segment.start());
+        int at = HEADER.length;
+        if (filled < at && isNewest && Arrays.equals(bytes, 0, filled, HEADER, 0, filled)) {
+            // Made a moment before the end.
+            return;
+        }
+        if (filled < at || !Arrays.equals(bytes, 0, at, HEADER, 0, at)) {
+            throw damaged(segment, 0, next);
+        }
+        Seal sealed = null;
+        while (at < filled) {
+            Entry entry = entryAt(bytes, at);
+            if (entry == null || entry.index() != next || entry.term() < lastTerm) {
+                boolean committed = mark != null && next <= Math.max(mark.index(), mark.end());
+                if (isNewest && !committed && (mayBeTorn || entry == null && isTorn(bytes, at, filled))) {
+                    break;
+                }
+                throw damaged(segment, at, next);
+            }
+            if (mark != null && next == mark.index() && entry.term() != mark.term()) {
+                throw new IOException(segment.path() + " has entry " + next + " of term " + entry.term()
+                        + ", but the one that was committed is of term " + mark.term()
+                        + ": it is an older file, or that of another controller");
+            }
+            digest = digest * 1_000_003 + entry.crc();
+            if (known != null && known.end() == next && known.digest() != digest) {
+                throw new IOException(
+                        segment.path() + " has other entries than it had: it is the file of another" + " controller");
+            }
+            if (mark != null && next <= mark.index()) {
+                sealed = new Seal(segment.start(), next, digest);
+            }
+            first = first < 0 ? next : first;
+            last = next;
+            lastTerm = entry.term();
+            at = entry.next();
+            next++;
+        }
+        if (sealed != null) {
+            seals.add(sealed);
+        }
+        if (segment.end() != OPEN_END && next != segment.end() + 1 && !isNewest) {
+            throw damaged(segment, at, next);
+        }
+    }
+
+    private static IOException damaged(Segment segment, int at, long index) {
+        return new IOException(segment.path() + " is damaged at byte " + at + ", where entry " + index + " should be");
+    }
+
+    /// The entry that begins there; null if none is whole.
+    private static @Nullable Entry entryAt(byte[] bytes, int at) throws IOException {
+        int length = 0;
+        int begin = at;
+        for (int shift = 0; ; shift += 7) {
+            if (begin == bytes.length || shift > 28) {
+                return null;
+            }
+            byte part = bytes[begin++];
+            length |= (part & 0x7F) << shift;
+            if (part >= 0) {
+                break;
+            }
+        }
+        if (length <= 0 || length > bytes.length - begin - CRC_BYTES) {
+            return null;
+        }
+        var crc = new CRC32C();
+        crc.update(bytes, at, begin + length - at);
+        if ((int) crc.getValue() != ByteBuffer.wrap(bytes).getInt(begin + length)) {
+            return null;
+        }
+        long term = 0;
+        long index = 0;
+        var in = CodedInputStream.newInstance(bytes, begin, length);
+        for (int tag = in.readTag();
+                WireFormat.getTagFieldNumber(tag) == 1 || WireFormat.getTagFieldNumber(tag) == 2;
+                tag = in.readTag()) {
+            if (WireFormat.getTagFieldNumber(tag) == 1) {
+                term = in.readUInt64();
+            } else {
+                index = in.readUInt64();
+            }
+        }
+        return new Entry(term, index, (int) crc.getValue(), begin + length + CRC_BYTES);
+    }
+
+    /// Whether the file ends within the entry that begins there. One that is there whole and has a wrong checksum, or
+    /// whose length a single bit makes right, was whole.
+    private static boolean isTorn(byte[] bytes, int at, int filled) throws IOException {
+        for (int bit = 0; bit < 5 * Byte.SIZE && at + bit / Byte.SIZE < filled; bit++) {
+            bytes[at + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            Entry flipped = entryAt(bytes, at);
+            bytes[at + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            if (flipped != null) {
+                return false;
+            }
+        }
+        long length = 0;
+        int begin = at;
+        for (int shift = 0; begin < filled && shift <= 28; shift += 7) {
+            byte part = bytes[begin++];
+            length |= (long) (part & 0x7F) << shift;
+            if (part >= 0) {
+                return begin + length + CRC_BYTES > filled;
+            }
+        }
+        return begin == filled;
+    }
+}

@@ -1,0 +1,72 @@
+package io.moldau.ops.bench.cell;
+
+import io.moldau.ops.bench.load.Amount;
+import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.bench.load.Drain;
+import io.moldau.ops.bench.load.Drain.Read;
+import io.moldau.ops.bench.load.FetchLoad;
+import io.moldau.ops.bench.load.ProduceLoad;
+import io.moldau.ops.bench.load.Producing;
+import io.moldau.ops.bench.node.Stage;
+import io.moldau.ops.bench.node.Target;
+import java.io.IOException;
+
+/// Reads a topic of a shared node from its beginning to its end, out of the page cache.
+///
+/// @param filling what the topic gets before the first round
+/// @param megabytes how much of it
+/// @param times how often it is read in a round
+public record DrainCell(
+        String name, String description, Via via, Filling filling, long megabytes, FetchLoad load, int times)
+        implements Cell {
+
+    /// Puts records into the topic that is to be read.
+    @FunctionalInterface
+    public interface Filling {
+
+        void fill(Target target, Clock clock, long bytes) throws IOException, InterruptedException;
+
+        static Filling by(ProduceLoad load) {
+            long requestBytes = (long) load.batches().records() * load.batches().recordBytes() * load.perRequest();
+            return (target, clock, bytes) -> new Producing(target.asker(), target.dialer(), clock)
+                    .run(load, Amount.of(Math.max(1, bytes / requestBytes)));
+        }
+    }
+
+    private static final int WARM_UP_TIMES = 3;
+
+    @Override
+    public Findings measure(Stage stage) throws IOException, InterruptedException {
+        Target target = via.target(stage);
+        if (target.asker().find(load.topic()).isEmpty()) {
+            filling.fill(target, stage.clock(), stage.scaled(megabytes * 1_000_000));
+        }
+        var drain = new Drain(target.asker(), target.dialer(), stage.clock());
+        if (target.node().isFirst("read " + load)) {
+            read(drain, load, WARM_UP_TIMES);
+        }
+        return findings(Metered.of(target.node(), () -> read(drain, load, times)));
+    }
+
+    static Findings findings(Metered<Read> metered) {
+        Read read = metered.result();
+        return new Findings()
+                .put(
+                        Measure.less("processor time", "cpu-s/GB"),
+                        metered.usage(),
+                        it -> it.workSeconds() / read.gigabytes())
+                .put(Measure.more("throughput", "MB/s"), read.gigabytes() * 1e3 / read.seconds())
+                .put(
+                        Measure.less("context switches", "per answer"),
+                        metered.usage(),
+                        it -> (double) it.switches() / read.answers());
+    }
+
+    private static Read read(Drain drain, FetchLoad load, int count) throws IOException {
+        Read sum = drain.run(load);
+        for (int i = 1; i < count; i++) {
+            sum = sum.plus(drain.run(load));
+        }
+        return sum;
+    }
+}

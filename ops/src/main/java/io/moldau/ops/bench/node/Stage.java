@@ -1,0 +1,223 @@
+package io.moldau.ops.bench.node;
+
+import io.moldau.ops.bench.load.Asker;
+import io.moldau.ops.bench.load.BenchFailure;
+import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.bench.load.TlsWire;
+import io.moldau.ops.bench.load.Topic;
+import io.moldau.ops.bench.load.Wire;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// Where the nodes of one subject run: one that most cells share, and others for cells that start and stop theirs.
+/// Owned by one thread, but for [#kill].
+public final class Stage implements AutoCloseable {
+
+    /// How long the files of deleted topics may still be there.
+    public static final Duration DELETED_AFTER = NodePlan.DELETE_DELAY.multipliedBy(3);
+
+    private static final String FIRST_TOPIC = "first";
+    private static final int MANY_PARTITIONS = 10;
+
+    private final Subject subject;
+    private final Path folder;
+    private final PortFinder ports;
+    private final Clock clock;
+    private final Effort effort;
+    private final List<BenchNode> nodes = new CopyOnWriteArrayList<>();
+    private @Nullable BenchNode plain;
+    private @Nullable BenchNode encrypted;
+    private @Nullable Certificate certificate;
+    private int folders;
+
+    /// How much is done for a figure.
+    ///
+    /// @param time how long a load is measured
+    /// @param share of the usual warm-up and data, 1 for all of it
+    public record Effort(Duration time, double share) {}
+
+    /// @param folder for this subject alone; it is made, and removed at the end
+    public Stage(Subject subject, Path folder, PortFinder ports, Clock clock, Effort effort) {
+        this.subject = subject;
+        this.folder = folder;
+        this.ports = ports;
+        this.clock = clock;
+        this.effort = effort;
+    }
+
+    public Subject subject() {
+        return subject;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    public PortFinder ports() {
+        return ports;
+    }
+
+    /// How long a load is measured.
+    public Duration time() {
+        return effort.time();
+    }
+
+    /// So much of this as the effort asks for, at least one.
+    public long scaled(long usual) {
+        return Math.max(1, Math.round(usual * effort.share()));
+    }
+
+    /// The node that most cells share; started when the first of them asks.
+    public Target shared() throws IOException, InterruptedException {
+        BenchNode node = sound(plain);
+        if (node == null) {
+            node = start(NodePlan.single(newFolder(), ports.pair()));
+            plain = node;
+            firstProduce(node, FIRST_TOPIC, 1);
+        }
+        return new Target(node, new Asker(node.address()), Wire::plain);
+    }
+
+    /// A node of which clients get and give records by TLS.
+    public Target encrypted() throws IOException, InterruptedException {
+        BenchNode node = sound(encrypted);
+        Certificate own = certificate;
+        if (own == null) {
+            own = Certificate.make(folder.resolve("bench.p12"));
+            certificate = own;
+        }
+        if (node == null) {
+            node = start(NodePlan.single(newFolder(), ports.pair()).withTls(ports.next(), own.settings()));
+            encrypted = node;
+            firstProduce(node, FIRST_TOPIC, 1);
+        }
+        InetSocketAddress listener = node.plan().tlsAddress();
+        var sockets = own.sockets();
+        return new Target(node, new Asker(node.address()), _ -> TlsWire.dial(sockets, listener));
+    }
+
+    /// A node that has ended took a cell with it; the others get a new one.
+    private @Nullable BenchNode sound(@Nullable BenchNode node) throws IOException {
+        if (node == null || node.isAlive()) {
+            return node;
+        }
+        discard(node);
+        return null;
+    }
+
+    /// Removes what loads have left on the shared nodes. Topics of many partitions stay: they hold little, and to
+    /// delete them takes a broker time in which the next cell is measured.
+    ///
+    /// @return whether there were any
+    public boolean deleteTopics() throws IOException {
+        boolean deleted = false;
+        for (BenchNode node : nodes) {
+            if ((node == plain || node == encrypted) && node.isAlive()) {
+                var asker = new Asker(node.address());
+                List<String> names = asker.topicsBelow(MANY_PARTITIONS);
+                if (!names.isEmpty()) {
+                    asker.delete(names);
+                    deleted = true;
+                }
+            }
+        }
+        return deleted;
+    }
+
+    /// A folder that does not exist yet.
+    public Path newFolder() {
+        return folder.resolve("node-" + ++folders);
+    }
+
+    /// Starts a node of the cell's own, and waits for nothing.
+    public BenchNode start(NodePlan plan) throws IOException, InterruptedException {
+        BenchNode node = BenchNode.start(subject, plan, clock);
+        nodes.add(node);
+        return node;
+    }
+
+    /// Waits until a topic is made and a record acknowledged in each of its partitions, as an impatient client
+    /// would find out.
+    public Topic firstProduce(BenchNode node, String topic, int partitions) {
+        var asker = new Asker(node.address());
+        List<Topic> found = new ArrayList<>();
+        List<Exception> failures = new ArrayList<>();
+        try {
+            clock.await("the first produce to " + subject.name(), Clock.LONG, () -> {
+                node.checkAlive();
+                failures.clear();
+                try {
+                    if (found.isEmpty()) {
+                        asker.find(topic).ifPresent(found::add);
+                    }
+                    if (found.isEmpty()) {
+                        asker.create(List.of(topic), partitions, 1, Map.of());
+                        return false;
+                    }
+                    return Asker.accepts(found.getFirst(), clock);
+                } catch (IOException | BenchFailure e) {
+                    // Nobody listens yet, or the node has not found its controller.
+                    failures.add(e);
+                    found.clear();
+                    return false;
+                }
+            });
+        } catch (BenchFailure e) {
+            String last = failures.isEmpty() ? "" : "; the last try: " + failures.getFirst();
+            throw new BenchFailure(e.getMessage() + last, e);
+        }
+        return found.getFirst();
+    }
+
+    /// Ends a node of the cell's own, and removes what it wrote.
+    public void discard(BenchNode node) throws IOException {
+        node.close();
+        nodes.remove(node);
+        // Whoever has stopped the bench waits for the results first.
+        if (!clock.isStopped()) {
+            remove(node.plan().folder());
+        }
+    }
+
+    /// Ends all nodes at once, so that whoever waits for an answer does not wait longer. For any thread.
+    public void kill() {
+        nodes.forEach(BenchNode::kill);
+    }
+
+    @Override
+    public void close() throws IOException {
+        nodes.forEach(BenchNode::close);
+        remove(folder);
+    }
+
+    private static void remove(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.delete(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
+                    throws IOException {
+                Files.delete(directory);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+}

@@ -1,0 +1,29 @@
+package io.moldau.ops.metrics;
+
+import io.moldau.broker.NodeView;
+import io.moldau.log.space.DirectorySpace;
+
+/// Tells how much room there is where the node writes: records, and metadata.
+final class SpaceSource implements MetricSource {
+
+    private final NodeView node;
+
+    SpaceSource(NodeView node) {
+        this.node = node;
+    }
+
+    @Override
+    public void collect(Samples into) {
+        for (DirectorySpace space : node.spaces().get()) {
+            String path = space.path().toString();
+            DirectorySpace.State state = space.state();
+            into.add(Metrics.DIRECTORY_SPACE, state.level().ordinal(), path);
+            into.add(Metrics.DIRECTORY_RESERVE, state.reserveHeld() ? 1 : 0, path);
+            into.add(Metrics.DIRECTORY_RAN_OUT, space.timesFull(), path);
+            if (!space.holdsRecords() && state.usableBytes() >= 0) {
+                into.add(Metrics.DIRECTORY_USABLE, state.usableBytes(), path);
+                into.add(Metrics.DIRECTORY_TOTAL, state.totalBytes(), path);
+            }
+        }
+    }
+}

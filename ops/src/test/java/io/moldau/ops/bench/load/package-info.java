@@ -1,0 +1,4 @@
+@NullMarked
+package io.moldau.ops.bench.load;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.moldau.ops.bench;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,59 @@
+package io.moldau.ops.node;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// A program that ran to its end, and what it said.
+///
+/// @param output both streams together
+public record Ran(int status, String output) {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    /// Runs our launcher with these words.
+    public static Ran moldau(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(NodeProcess.launcher().toString()));
+        command.addAll(List.of(words));
+        return of(new ProcessBuilder(command), "");
+    }
+
+    /// Runs a program and gives it the input. One that does not end is killed, and fails the test with what it said.
+    public static Ran of(ProcessBuilder program, String input) throws IOException, InterruptedException {
+        Path in = Files.createTempFile("program", ".in");
+        Path out = Files.createTempFile("program", ".out");
+        try {
+            Files.writeString(in, input);
+            Process process = program.redirectInput(in.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(out.toFile())
+                    .start();
+            boolean ended = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            if (!ended) {
+                process.destroyForcibly().waitFor();
+            }
+            // Some programs print bytes that are no text.
+            String said = new String(Files.readAllBytes(out), StandardCharsets.UTF_8);
+            if (!ended) {
+                throw new AssertionError(program.command() + " did not end; it said:\n" + said);
+            }
+            return new Ran(process.exitValue(), said);
+        } finally {
+            Files.delete(in);
+            Files.delete(out);
+        }
+    }
+
+    /// What it said, if it succeeded; else the test fails with that.
+    public String succeeded() {
+        if (status != 0) {
+            throw new AssertionError("It ended with " + status + " and said:\n" + output);
+        }
+        return output;
+    }
+}
