@@ -31,6 +31,8 @@
     <moldau.test.forks>2</moldau.test.forks>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
+    <!-- JVMs of tests live too briefly for the optimising compiler to pay for itself. Long forms measure, and have it. -->
+    <moldau.test.jit>-XX:TieredStopAtLevel=1</moldau.test.jit>
     <errorprone.java.flags/>
 
     <kafka.version>4.4.0</kafka.version>
@@ -159,7 +161,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC -Xmx1g ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g ${moldau.test.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -213,6 +215,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>long-forms</id>
+      <activation><property><name>moldau.long</name><value>true</value></property></activation>
+      <properties><moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit></properties>
+    </profile>
     <!-- Maven runs on an older JDK: javac is forked from the toolchain and needs its exports by -J. -->
     <profile>
       <id>maven-on-older-jdk</id>

@@ -82,7 +82,11 @@
           <systemPropertyVariables>
             <moldau.launcher>${project.basedir}/bin/moldau</moldau.launcher>
             <moldau.long>${moldau.long}</moldau.long>
+            <moldau.test.jit>${moldau.test.jit}</moldau.test.jit>
           </systemPropertyVariables>
+          <environmentVariables>
+            <MOLDAU_JVM_OPTS>${moldau.test.jit}</MOLDAU_JVM_OPTS>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

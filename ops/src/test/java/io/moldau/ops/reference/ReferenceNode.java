@@ -84,6 +84,7 @@ public final class ReferenceNode implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
+                jit(),
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                 "-cp",
                 Tool.classPath()));
@@ -92,6 +93,11 @@ public final class ReferenceNode implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
+    }
+
+    /// The option that gives a node of the reference the compilers that ours have in this build.
+    public static String jit() {
+        return System.getProperty("moldau.test.jit", "-XX:TieredStopAtLevel=4");
     }
 
     public String bootstrap() {

@@ -1,6 +1,7 @@
 package io.moldau.ops.chaos.cluster;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.ops.reference.Tool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,6 +69,7 @@ public enum Subject {
                     "-Xms" + plan.heap(),
                     "-Xmx" + plan.heap(),
                     "-XX:+UseSerialGC",
+                    ReferenceNode.jit(),
                     "-XX:-UsePerfData",
                     "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                     "-Dorg.slf4j.simpleLogger.showDateTime=true",
