@@ -240,7 +240,7 @@ public final class ClusterPlan {
             listeners.add("PEER://" + address + ":" + shape.ports.peer);
             advertised.add("PEER://" + address + ":"
                     + (shape.ports.peerProxy == 0 ? shape.ports.peer : shape.ports.peerProxy));
-            settings.put("inter.broker.listener.name", "PEER");
+            settings.putIfAbsent("inter.broker.listener.name", "PEER");
         }
         if (shape.controller) {
             listeners.add("CONTROLLER://" + address + ":" + shape.ports.controller);

@@ -1,0 +1,18 @@
+package io.moldau.ops.parity;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The scripts of the gate, in the order in which they run.
+final class Scripts {
+
+    private Scripts() {}
+
+    static List<Script> all() {
+        var scripts = new ArrayList<Script>();
+        // Client libraries and tools.
+
+        // The raw protocol comes last, because it changes feature levels.
+        return scripts;
+    }
+}
