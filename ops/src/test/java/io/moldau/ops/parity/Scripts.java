@@ -1,5 +1,6 @@
 package io.moldau.ops.parity;
 
+import io.moldau.ops.parity.protocol.ProtocolScript;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +14,7 @@ final class Scripts {
         // Client libraries and tools.
 
         // The raw protocol comes last, because it changes feature levels.
+        scripts.add(new ProtocolScript());
         return scripts;
     }
 }

@@ -1,7 +1,6 @@
 package io.moldau.ops.chaos.cluster;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +8,18 @@ import org.jspecify.annotations.Nullable;
 /// Waits for what other processes do. They tell nobody when they are ready, so it asks again and again.
 public final class Await {
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private Await() {}
 
     /// @param details told when the time is over
     public static void until(String what, Duration atMost, Condition condition, Supplier<String> details) {
+        until(what, atMost, PAUSE, condition, details);
+    }
+
+    /// @param pause between two looks
+    public static void until(
+            String what, Duration atMost, Duration pause, Condition condition, Supplier<String> details) {
         long deadline = System.nanoTime() + atMost.toNanos();
         @Nullable Exception last = null;
         while (true) {
@@ -33,7 +38,7 @@ public final class Await {
                 throw new AssertionError(
                         "Waited " + atMost.toSeconds() + " s in vain for " + what + ".\n" + details.get(), last);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(pause.toNanos());
         }
     }
 

@@ -1,0 +1,44 @@
+package io.moldau.ops.parity.protocol;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+
+/// A decoded response.
+record Answer(JsonNode json) {
+
+    /// The first field of this name, at any depth.
+    String get(String field) {
+        return Objects.requireNonNull(json.findValue(field), () -> "There is no " + field + " in " + json)
+                .asText();
+    }
+
+    /// Whether any field of this name has the value.
+    boolean has(String field, Object value) {
+        return json.findValuesAsText(field).contains(value.toString());
+    }
+
+    /// The number of elements in all lists of this name.
+    int count(String list) {
+        return json.findValues(list).stream().mapToInt(JsonNode::size).sum();
+    }
+
+    boolean isSuccess() {
+        return errors().isEmpty();
+    }
+
+    Set<String> errors() {
+        var errors = new HashSet<String>();
+        collectErrors(json, errors);
+        errors.remove("NONE");
+        return errors;
+    }
+
+    private static void collectErrors(JsonNode node, Set<String> into) {
+        node.properties().stream()
+                .filter(it -> Messages.isErrorCode(it.getKey()))
+                .forEach(it -> into.add(it.getValue().asText()));
+        node.forEach(child -> collectErrors(child, into));
+    }
+}
