@@ -142,7 +142,7 @@ class SaslNodeTest {
     @Test
     void usersOfTheSettingsLogInByPlain() throws Exception {
         entersAs(client("PLAIN", PLAIN, "alice", "alice secret"));
-        String message = "Authentication failed: Invalid username or password";
+        String message = "Authentication failed: wrong user or password.";
         isRefused(client("PLAIN", PLAIN, "alice", "wrong"), SaslAuthenticationException.class, message);
         isRefused(client("PLAIN", PLAIN, "nobody", "wrong"), SaslAuthenticationException.class, message);
     }
@@ -224,7 +224,7 @@ class SaslNodeTest {
             isRefused(
                     client("SCRAM-SHA-512", SCRAM, "carol", "c,=ä"),
                     SaslAuthenticationException.class,
-                    "invalid credentials with SASL mechanism SCRAM-SHA-512");
+                    "SCRAM-SHA-512 does not accept these credentials");
             try (Admin hers = Admin.create(carol)) {
                 hers.describeCluster().nodes().get();
                 int connections = node.node().connectionCount();

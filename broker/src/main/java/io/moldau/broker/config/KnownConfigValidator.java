@@ -88,7 +88,7 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private static @Nullable ApiError topic(String topic, Map<String, String> overrides) {
         if (topic.isEmpty()) {
-            return new ApiError(Errors.INVALID_REQUEST, "Default topic resources are not allowed: name the topic.");
+            return new ApiError(Errors.INVALID_REQUEST, "Name the topic: defaults for all topics are settings of the brokers.");
         }
         ApiError error = check("topic", TopicConfigKeys.SCHEMA, TopicConfigKeys.ALL, overrides);
         if (error != null) {
@@ -137,14 +137,12 @@ public final class KnownConfigValidator implements ConfigValidator {
         if (!fixed.isEmpty()) {
             return new ApiError(
                     Errors.INVALID_REQUEST,
-                    "Cannot update these configs dynamically: " + fixed
-                            + ". Set them in the node's configuration and restart it.");
+                    "A running node cannot change " + fixed + ". Set them in the node's configuration and restart it.");
         }
         if (!perListener.isEmpty()) {
             return new ApiError(
                     Errors.INVALID_REQUEST,
-                    "These security configs can be dynamically updated only per-listener using the listener prefix: "
-                            + perListener + ". Write listener.name.NAME.KEY.");
+                    "A running node changes " + perListener + " for one listener at a time. Write listener.name.NAME.KEY.");
         }
         if (!perBroker.isEmpty()) {
             return new ApiError(
@@ -156,7 +154,7 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private @Nullable ApiError group(String group, Map<String, String> overrides) {
         if (group.isEmpty()) {
-            return new ApiError(Errors.INVALID_REQUEST, "Default group resources are not allowed: name the group.");
+            return new ApiError(Errors.INVALID_REQUEST, "Name the group: defaults for all groups are settings of the brokers.");
         }
         ApiError error = check("group", GroupConfigKeys.SCHEMA, GroupConfigKeys.ALL, overrides);
         if (error != null) {
@@ -249,7 +247,7 @@ public final class KnownConfigValidator implements ConfigValidator {
                     .findFirst()
                     .orElse(null);
             if (known == null) {
-                return invalid("Unknown " + kind + " config name: " + name + ". The nearest valid name is "
+                return invalid("There is no " + kind + " setting " + name + ". The nearest valid name is "
                         + schema.nearest(name) + ".");
             }
             ApiError error = checkValue(known, override.getValue(), Errors.INVALID_CONFIG);

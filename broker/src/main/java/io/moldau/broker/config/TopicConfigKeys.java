@@ -199,7 +199,7 @@ public final class TopicConfigKeys {
     public static final ConfigKey<Boolean> DEAD_LETTER_GROUP_ENABLE = ConfigKey.of(
                     "errors.deadletterqueue.group.enable", ConfigType.bool())
             .defaultTo(false)
-            .describedAs("Whether share groups may write undeliverable records to this topic.");
+            .describedAs("Lets share groups use the topic for their dead letters.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(

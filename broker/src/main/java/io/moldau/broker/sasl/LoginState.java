@@ -196,9 +196,7 @@ public final class LoginState {
     public @Nullable String reasonAgainstExchange() {
         return otherMechanism == null
                 ? null
-                : "SASL mechanism '" + otherMechanism
-                        + "' requested by client is not supported for re-authentication of mechanism '" + mechanism
-                        + "'";
+                : "This connection logged in by " + mechanism + " and cannot go on by " + otherMechanism + ". Open a new one.";
     }
 
     /// The mechanism is satisfied.
@@ -209,8 +207,7 @@ public final class LoginState {
         Identity before = identity;
         if (before != null && !before.principal().equals(who.principal())) {
             phase = Phase.FAILED;
-            return "Cannot change principals during re-authentication from " + dotted(before.principal()) + ": "
-                    + dotted(who.principal());
+            return "This connection belongs to " + before.principal() + ". Open a new one for " + who.principal() + ".";
         }
         identity = who;
         long session = sessionMs(who, maxSessionMs, nowMs);
@@ -220,9 +217,6 @@ public final class LoginState {
         return null;
     }
 
-    private static String dotted(String principal) {
-        return principal.replaceFirst(":", ".");
-    }
 
     /// How long the session may last from now on, -1 for ever.
     private static long sessionMs(Identity who, long maxSessionMs, long nowMs) {

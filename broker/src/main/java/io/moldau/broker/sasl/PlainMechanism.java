@@ -52,25 +52,25 @@ public final class PlainMechanism implements SaslMechanism {
     private Step judge(byte[] message) {
         String[] tokens = new String(message, StandardCharsets.UTF_8).split("\0", -1);
         if (tokens.length != 3) {
-            return refusal("Invalid SASL/PLAIN response: expected 3 tokens, got " + Math.min(tokens.length, 4));
+            return refusal("Authentication failed: PLAIN takes authorization id, user and password, with a" + " NUL between them.");
         }
         String actsAs = tokens[0];
         String user = tokens[1];
         String password = tokens[2];
         if (user.isEmpty()) {
-            return refusal("Authentication failed: username not specified");
+            return refusal("Authentication failed: the user's name is empty.");
         }
         if (password.isEmpty()) {
-            return refusal("Authentication failed: password not specified");
+            return refusal("Authentication failed: the password is empty.");
         }
         return new Judgement(user, () -> {
             byte[] known = digests.getOrDefault(user, nobodys);
             if (!MessageDigest.isEqual(known, digest(password))) {
-                return refusal("Authentication failed: Invalid username or password");
+                return refusal("Authentication failed: wrong user or password.");
             }
             if (!actsAs.isEmpty() && !actsAs.equals(user)) {
                 return refusal(
-                        "Authentication failed: Client requested an authorization id that is different from username");
+                        "Authentication failed: nobody may act as another user. Leave the authorization id empty.");
             }
             return new Success(Identity.user(user), NOTHING);
         });

@@ -66,7 +66,7 @@ final class ScramServer implements SaslExchange {
     private Step begin(ClientFirst message) {
         if (!message.actsAs().isEmpty() && !message.actsAs().equals(message.user())) {
             String reason =
-                    "Authentication failed: Client requested an authorization id that is different from username";
+                    "Authentication failed: nobody may act as another user. Leave the authorization id empty.";
             return new Refusal(reason, reason);
         }
         first = message;

@@ -58,6 +58,7 @@ record DeadLetterBatch(ByteBuffer bytes, long lastOffset) {
         headers.add(header("offset", Long.toString(offset)));
         headers.add(header("group", origin.groupId()));
         headers.add(header("delivery.count", Integer.toString(dead.deliveryCount())));
+        // Part of the record format: only by these words can a reader of the topic tell the two causes apart.
         headers.add(header(
                 "message",
                 dead.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."));

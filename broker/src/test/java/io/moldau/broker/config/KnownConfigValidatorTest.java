@@ -30,7 +30,7 @@ class KnownConfigValidatorTest {
         assertFine(topic, "retention.ms", "-1");
         assertFine(topic, "cleanup.policy", "compact");
         assertRefused(topic, "retention.mss", "1", Errors.INVALID_CONFIG, "nearest valid name is retention.ms");
-        assertRefused(topic, "retention.ms", "x", Errors.INVALID_CONFIG, "Not a number of type LONG");
+        assertRefused(topic, "retention.ms", "x", Errors.INVALID_CONFIG, "fits the type LONG");
         assertRefused(topic, "segment.bytes", "1", Errors.INVALID_CONFIG, "at least 1048576");
         assertRefused(topic, "remote.storage.enable", "true", Errors.INVALID_CONFIG, "Tiered storage");
         assertFine(topic, "remote.storage.enable", "false");
@@ -49,12 +49,12 @@ class KnownConfigValidatorTest {
         assertFine(all, "log.retention.ms", "1000");
         assertFine(one, "log.retention.ms", "1000");
         assertRefused(
-                one, "log.dirs", "/x", Errors.INVALID_REQUEST, "Cannot update these configs dynamically: [log.dirs]");
-        assertRefused(all, "log.retention.ms", "x", Errors.INVALID_REQUEST, "Not a number");
+                one, "log.dirs", "/x", Errors.INVALID_REQUEST, "A running node cannot change [log.dirs]");
+        assertRefused(all, "log.retention.ms", "x", Errors.INVALID_REQUEST, "must be a number");
         String keys = "listener.name.ssl.ssl.keystore.location";
         assertFine(one, keys, "/x");
         assertRefused(all, keys, "/x", Errors.INVALID_REQUEST, "Name one broker");
-        assertRefused(one, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "using the listener prefix");
+        assertRefused(one, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "one listener at a time");
         assertRefused(one, "listener.name.ssl.ssl.client.auth", "x", Errors.INVALID_REQUEST, "one of required");
         assertRefused(one, "listener.name.ssl.log.dirs", "/x", Errors.INVALID_REQUEST, "TLS and SASL only");
         assertRefused(one, "listener.name.ssl.ssl.allow.dn.changes", "true", Errors.INVALID_REQUEST, "dynamically");

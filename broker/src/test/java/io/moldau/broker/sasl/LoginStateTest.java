@@ -124,7 +124,7 @@ class LoginStateTest {
         LoginState login = in(Phase.OPEN);
         login.handshake("PLAIN", V1, true, now);
         assertThat(login.succeeded(Identity.user("bob"), 0, 0, now))
-                .isEqualTo("Cannot change principals during re-authentication from User.alice: User.bob");
+                .isEqualTo("This connection belongs to User:alice. Open a new one for User:bob.");
         assertThat(login.isFailed()).isTrue();
         assertThat(login.principal()).isEqualTo("User:alice");
     }
@@ -134,7 +134,7 @@ class LoginStateTest {
         LoginState login = in(Phase.OPEN);
         assertThat(login.handshake("SCRAM-SHA-256", V1, true, now)).isEqualTo(Errors.NONE);
         assertThat(login.reasonAgainstExchange())
-                .contains("SCRAM-SHA-256", "not supported for re-authentication", "PLAIN");
+                .contains("SCRAM-SHA-256", "cannot go on by", "PLAIN");
     }
 
     @Test

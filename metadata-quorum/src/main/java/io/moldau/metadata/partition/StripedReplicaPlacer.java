@@ -62,23 +62,19 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
         if (replicationFactor < 1) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "Invalid replication factor " + replicationFactor + ": the replication factor must be positive.");
+                    "A partition cannot have " + replicationFactor + " replicas. Give 1 or more.");
         }
         if (brokers.stream().allMatch(UsableBroker::fenced)) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
                     brokers.isEmpty()
-                            ? "Unable to place replicas: no broker is registered, or all have all their log directories cordoned."
-                            : "Unable to place replicas: all brokers are currently fenced, or have all their log"
-                                    + " directories cordoned.");
+                            ? "No broker can take a replica: none is registered with a log directory that is" + " not cordoned."
+                            : "No broker can take a replica: each is fenced or has only cordoned log directories.");
         }
         if (replicationFactor > brokers.size()) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "Unable to replicate the partition " + replicationFactor
-                            + " time(s): The target replication factor of " + replicationFactor
-                            + " cannot be reached because only " + brokers.size()
-                            + " broker(s) are registered or some brokers have all their log directories cordoned.");
+                    "A replication factor of " + replicationFactor + " needs as many brokers, but only " + brokers.size() + " can take replicas. Lower it, add brokers, or free cordoned log directories.");
         }
         List<Rack> racks = racks(brokers, random);
         int start = random.nextInt(racks.size());

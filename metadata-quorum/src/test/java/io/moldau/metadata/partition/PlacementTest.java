@@ -92,10 +92,10 @@ class PlacementTest {
     void tooFewBrokersAreSaidSo() {
         var random = new SplittableRandom(1);
         assertThatThrownBy(() -> placer.place(1, 2, List.of(new UsableBroker(1, null, false)), random))
-                .hasMessageContaining("only 1 broker(s)");
+                .hasMessageContaining("only 1 can take");
         assertThatThrownBy(() -> placer.place(1, 1, List.of(new UsableBroker(1, null, true)), random))
-                .hasMessageContaining("all brokers are currently fenced");
-        assertThatThrownBy(() -> placer.place(1, 1, List.of(), random)).hasMessageContaining("no broker");
+                .hasMessageContaining("each is fenced");
+        assertThatThrownBy(() -> placer.place(1, 1, List.of(), random)).hasMessageContaining("none is registered");
     }
 
     // ---- Elections.

@@ -187,8 +187,7 @@ class KerberosIT {
                     .isInstanceOf(ExecutionException.class)
                     .cause()
                     .isInstanceOf(SaslAuthenticationException.class)
-                    .hasMessage("Authentication failed during authentication due to invalid credentials with SASL"
-                            + " mechanism GSSAPI");
+                    .hasMessage("Authentication failed: GSSAPI does not accept these credentials.");
         }
         Await.until(
                 "a line in the log",

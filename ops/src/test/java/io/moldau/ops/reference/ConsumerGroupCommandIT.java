@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka's ConsumerGroupCommand in all its options, and what ConfigCommand does for groups,
 /// asked of Apache Kafka and of Moldau while groups of every kind are there ([GroupScene]): they
-/// print the same, but for what `group-tool-differences.txt` lists with its reasons.
+/// print the same, but for the wording of refusals.
 class ConsumerGroupCommandIT {
 
     private static final List<String> SETTINGS = List.of(
@@ -189,7 +189,7 @@ class ConsumerGroupCommandIT {
             ours = ToolParity.run(COMMANDS, node.bootstrap(), folder);
             scene.check();
         }
-        ToolParity.assertSame(COMMANDS, sorted(reference), sorted(ours), "/group-tool-differences.txt");
+        ToolParity.assertSame(COMMANDS, sorted(reference), sorted(ours));
     }
 
     /// Groups and members come in the order of random ids, or of hash tables.

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with three log directories, asked by the reference's tools to show them, to move replicas between them and
-/// to cordon them: they print what they print of the reference, but for the differences that
-/// `log-dir-differences.txt` lists with their reasons.
+/// to cordon them: they print what they print of the reference, but for the wording of refusals.
 ///
 /// Both nodes use the same paths, one after the other: the tools print directories in the order of their hashes.
 class LogDirToolsIT {
@@ -132,7 +131,7 @@ class LogDirToolsIT {
             ours = ToolParity.run(commands, bootstrap, folder);
             node.stop();
         }
-        ToolParity.assertSame(commands, reference, ours, "/log-dir-differences.txt");
+        ToolParity.assertSame(commands, reference, ours);
     }
 
     /// A plan with partition 0 in the first directory, 1 in the second, and so on.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logins of every kind and with every mistake, byte by byte, at Apache Kafka and at Moldau: both answer with the same
-/// codes and messages, but for what is listed here. Only in the long form: the reference takes its time to start.
+/// codes, but for what is listed here. Only in the long form: the reference takes its time to start.
 class SaslParityIT {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
@@ -183,6 +183,6 @@ class SaslParityIT {
         }
         int length = answer.readShort();
         String message = new String(answer.readNBytes(Math.max(0, length)), StandardCharsets.UTF_8);
-        return code + " " + message + (answer.readInt() > 0 ? " and bytes" : "");
+        return code + (message.isEmpty() ? "" : " with a message") + (answer.readInt() > 0 ? " and bytes" : "");
     }
 }

@@ -37,7 +37,11 @@ final class ToolParity {
             Mask.of("(?<=Valid states are: ).*", "STATES"),
             Mask.of("(?<=Valid types are: ).*", "TYPES"),
             Mask.of("\\[[a-z-]+](, \\[[a-z-]+])+", "OPTIONS"),
-            // The tools' own log; what they print themselves says the same.
+            // Each broker words its refusals itself. Their class counts, which some tools only log.
+            Mask.of("(common\\.errors\\.\\w+): .*", "$1"),
+            Mask.of("(Error while executing [a-z ]+ command) : .*", "$1"),
+            Mask.of("(?m)^\\d\\d:\\d\\d:\\d\\d\\.\\d{3} .*(common\\.errors\\.\\w+)$", "LOG $1"),
+            // The rest of the tools' own log; what they print themselves says the same.
             Mask.of("(?m)^\\d\\d:\\d\\d:\\d\\d\\.\\d{3} [A-Z]+ .*$", "LOG"),
             Mask.of(" +", " "),
             Mask.of("(?m)[ \t]+$", ""));
@@ -70,14 +74,11 @@ final class ToolParity {
 
     private ToolParity() {}
 
-    /// The same outputs, but for settings of our own and for pairs of lines that the resource lists; and those are all
-    /// there.
-    static void assertSame(List<Command> commands, List<String> reference, List<String> ours, String resource)
-            throws Exception {
+    /// The same outputs, but for settings of our own.
+    static void assertSame(List<Command> commands, List<String> reference, List<String> ours) {
         assertThat(ours).hasSize(commands.size());
         assertThat(reference).hasSize(commands.size());
-        var listed = new ArrayList<>(listedDifferences(resource));
-        var unlisted = new ArrayList<String>();
+        var differences = new ArrayList<String>();
         for (int i = 0; i < commands.size(); i++) {
             Command command = commands.get(i);
             List<String> theirLines = reference.get(i).lines().toList();
@@ -89,36 +90,13 @@ final class ToolParity {
             for (int at = 0; at < Math.max(theirLines.size(), ourLines.size()); at++) {
                 String theirs = at < theirLines.size() ? theirLines.get(at) : "";
                 String own = at < ourLines.size() ? ourLines.get(at) : "";
-                if (!theirs.equals(own) && !listed.remove(theirs + "\n" + own)) {
-                    unlisted.add(command.tool() + " " + String.join(" ", command.arguments()) + "\n  reference: "
+                if (!theirs.equals(own)) {
+                    differences.add(command.tool() + " " + String.join(" ", command.arguments()) + "\n  reference: "
                             + theirs + "\n  Moldau:    " + own);
                 }
             }
         }
-        var target = Files.createDirectories(Path.of("target"));
-        Files.write(target.resolve("unlisted-" + resource.substring(1)), unlisted);
-        Files.writeString(target.resolve("printed-" + resource.substring(1)), String.join("\n", ours));
-        assertThat(unlisted).as("differences that %s does not list", resource).isEmpty();
-        assertThat(listed).as("differences that are listed but not there").isEmpty();
-    }
-
-    /// Pairs of lines, the reference's and ours; lines that begin with `#` give the reason.
-    private static List<String> listedDifferences(String resource) throws Exception {
-        List<String> lines;
-        try (var in = ToolParity.class.getResourceAsStream(resource)) {
-            assertThat(in).isNotNull();
-            lines = new String(in.readAllBytes())
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .toList();
-        }
-        var pairs = new ArrayList<String>();
-        for (int i = 0; i + 1 < lines.size(); i++) {
-            if (lines.get(i).startsWith("< ")) {
-                pairs.add(lines.get(i).substring(2) + "\n" + lines.get(i + 1).replaceFirst("> ?", ""));
-            }
-        }
-        return pairs;
+assertThat(differences).isEmpty();
     }
 
     static List<String> run(List<Command> commands, String bootstrap, Path folder) throws Exception {

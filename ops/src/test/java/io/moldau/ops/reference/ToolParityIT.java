@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One list of commands, asked of Apache Kafka and of Moldau through Apache Kafka's own tools: they print the same, but
-/// for ids, addresses, folders and times, and the differences that `tool-differences.txt` lists with their reasons.
+/// for ids, addresses, folders and times, and the wording of refusals.
 class ToolParityIT {
 
     /// For both. The topic and group defaults are the reference's.
@@ -211,6 +211,6 @@ class ToolParityIT {
             ours = ToolParity.run(COMMANDS, node.bootstrap(), folder);
             node.stop();
         }
-        ToolParity.assertSame(COMMANDS, reference, ours, "/tool-differences.txt");
+        ToolParity.assertSame(COMMANDS, reference, ours);
     }
 }

@@ -79,7 +79,7 @@ public final class AlterClientQuotasHandler implements RequestHandler<AlterClien
                             host -> refused.add(AlterClientQuotas.failure(
                                     entry,
                                     new ApiException(
-                                            Errors.INVALID_REQUEST, host + " is not a valid IP or resolvable host."))),
+                                            Errors.INVALID_REQUEST, host + " is no address, and no name that this broker can look up. Give the clients' IP address."))),
                             () -> left.add(entry));
         }
         request.setEntries(left);

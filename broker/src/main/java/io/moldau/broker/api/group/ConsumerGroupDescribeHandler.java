@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class ConsumerGroupDescribeHandler implements RequestHandler<ConsumerGroupDescribeRequestData> {
 
     static final String HIDDEN_TOPICS =
-            "The group has described topic(s) that the client is not authorized to describe.";
+            "The group uses a topic that you may not describe. Ask for DESCRIBE on all its topics.";
 
     private final GroupCoordinator coordinator;
 

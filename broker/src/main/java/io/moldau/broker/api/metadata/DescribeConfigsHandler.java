@@ -91,7 +91,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                 }
                 if (image.topics().topic(name) == null) {
                     throw new ApiException(
-                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist.");
+                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + name + "'. Check the name, or create it.");
                 }
                 yield resolver.describeTopic(name, image.configs());
             }
@@ -106,13 +106,13 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
             case CLIENT_METRICS -> {
                 if (name.isEmpty()) {
                     throw new ApiException(
-                            Errors.INVALID_REQUEST, "Client metrics subscription name must not be empty.");
+                            Errors.INVALID_REQUEST, "Name the subscription: client metrics have no default resource.");
                 }
                 yield resolver.describeClientMetrics(name, image.configs());
             }
             case GROUP -> {
                 if (name.isEmpty()) {
-                    throw new ApiException(Errors.INVALID_REQUEST, "Group name must not be empty.");
+                    throw new ApiException(Errors.INVALID_REQUEST, "Name the group: groups have no default resource.");
                 }
                 yield resolver.describeGroup(name, image.configs());
             }

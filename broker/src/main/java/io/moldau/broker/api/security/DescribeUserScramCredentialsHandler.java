@@ -58,12 +58,12 @@ public final class DescribeUserScramCredentialsHandler
                     results.add(refused(
                             user,
                             Errors.DUPLICATE_RESOURCE,
-                            "Cannot describe SCRAM credentials for the same user twice in a single request: " + user));
+                            "Name each user once. The request repeats " + user));
                 } else if (infos == null) {
                     results.add(refused(
                             user,
                             Errors.RESOURCE_NOT_FOUND,
-                            "Attempt to describe a user credential that does not exist: " + user));
+                            "No SCRAM password is stored for user " + user));
                 } else {
                     results.add(result(user, infos));
                 }

@@ -57,7 +57,7 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
                     .setErrorMessage(
                             listener == null
                                     ? "This listener takes no SASL. Set the client's security.protocol=PLAINTEXT."
-                                    : "SaslAuthenticate request received after successful authentication"));
+                                    : "This connection is logged in already. Begin with SaslHandshake to log in again."));
             return;
         }
         var attempt = new Attempt(
@@ -162,8 +162,7 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
         LoginState login = attempt.login();
         String message = refusal.message();
         if (message == null) {
-            message = "Authentication failed during " + (login.isAgain() ? "re-authentication" : "authentication")
-                    + " due to invalid credentials with SASL mechanism " + attempt.mechanism();
+            message = "Authentication failed: " + attempt.mechanism() + " does not accept these credentials" + (login.isAgain() ? " for a new session." : ".");
         }
         login.failed();
         sasl.metrics().refused(context.listenerName(), attempt.mechanism(), login.isAgain());

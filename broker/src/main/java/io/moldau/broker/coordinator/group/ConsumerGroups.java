@@ -86,7 +86,7 @@ final class ConsumerGroups {
         int epoch = request.memberEpoch();
         boolean mayBeNameless = context.apiVersion() < OWN_MEMBER_ID_VERSION && epoch == CurrentAssignment.JOINING;
         require(mayBeNameless || !request.memberId().isBlank(), "MemberId must not be empty.");
-        require(!request.groupId().isBlank(), "GroupId must not be empty.");
+        require(!request.groupId().isBlank(), "The heartbeat names no group. Set group.id.");
         require(request.instanceId() == null || !request.instanceId().isBlank(), "InstanceId must not be empty.");
         require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
         if (epoch == CurrentAssignment.JOINING) {

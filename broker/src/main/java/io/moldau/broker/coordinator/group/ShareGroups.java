@@ -81,7 +81,7 @@ final class ShareGroups {
     private static void validate(ShareGroupHeartbeatRequestData request) {
         var topics = request.subscribedTopicNames();
         require(!request.memberId().isBlank(), "MemberId must not be empty.");
-        require(!request.groupId().isBlank(), "GroupId must not be empty.");
+        require(!request.groupId().isBlank(), "The heartbeat names no group. Set group.id.");
         require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
         require(
                 request.memberEpoch() != Assignment.JOINING || (topics != null && !topics.isEmpty()),

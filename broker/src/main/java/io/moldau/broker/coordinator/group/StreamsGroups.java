@@ -61,16 +61,16 @@ final class StreamsGroups {
 
     private static void validate(StreamsGroupHeartbeatRequestData request) {
         int epoch = request.memberEpoch();
-        require(!request.memberId().isBlank(), "MemberId can't be empty.");
-        require(!request.groupId().isBlank(), "GroupId can't be empty.");
-        require(request.instanceId() == null || !request.instanceId().isBlank(), "InstanceId can't be empty.");
-        require(request.rackId() == null || !request.rackId().isBlank(), "RackId can't be empty.");
+        require(!request.memberId().isBlank(), "The heartbeat has a blank MemberId. A member draws its own id.");
+        require(!request.groupId().isBlank(), "The heartbeat names no group. Set application.id.");
+        require(request.instanceId() == null || !request.instanceId().isBlank(), "The heartbeat has a blank InstanceId. Give one, or send null.");
+        require(request.rackId() == null || !request.rackId().isBlank(), "The heartbeat has a blank RackId. Give one, or send null.");
         require(epoch >= CurrentAssignment.LEFT_STATIC, "There is no MemberEpoch " + epoch + ".");
         boolean saysNone =
                 request.activeTasks() == null && request.standbyTasks() == null && request.warmupTasks() == null;
         boolean saysAll =
                 request.activeTasks() != null && request.standbyTasks() != null && request.warmupTasks() != null;
-        require(saysNone || saysAll, "If one task-type is non-null, all must be non-null.");
+        require(saysNone || saysAll, "Send all three lists of tasks (active, standby, warm-up), or none.");
         if (epoch == CurrentAssignment.JOINING) {
             require(request.rebalanceTimeoutMs() != -1, "Who joins must say its RebalanceTimeoutMs.");
             require(request.topology() != null, "Who joins must say its Topology.");

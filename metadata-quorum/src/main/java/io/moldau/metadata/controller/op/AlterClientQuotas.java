@@ -51,7 +51,7 @@ public final class AlterClientQuotas {
             answers.add(answer);
             try {
                 if (twice.contains(entity)) {
-                    throw refusal("Ignoring duplicate entity " + describe(entity));
+                    throw refusal("Name each entity once. The request repeats " + describe(entity));
                 }
                 records.addAll(alter(image.quotas(), entity, entry));
             } catch (ApiException e) {
@@ -98,7 +98,7 @@ public final class AlterClientQuotas {
         Set<String> keys = new HashSet<>();
         for (OpData op : entry.ops()) {
             if (!keys.add(op.key())) {
-                throw refusal("Ignoring duplicate entity " + describe(entity));
+                throw refusal("Name each quota once. The request repeats " + op.key() + " of " + describe(entity));
             }
             if (op.remove()) {
                 if (old.containsKey(op.key())) {
@@ -117,42 +117,42 @@ public final class AlterClientQuotas {
 
     private static void checkEntity(Entity entity, int parts) {
         if (entity.names().isEmpty()) {
-            throw refusal("Invalid empty client quota entity");
+            throw refusal("The quota is for nobody. Name a user, a client-id or an ip.");
         }
         if (parts != entity.names().size()) {
             throw refusal("Invalid client quota entity, one type is named twice: " + describe(entity));
         }
         entity.names().forEach((type, name) -> {
             if (!type.equals(QuotaShare.USER) && !type.equals(QuotaShare.CLIENT_ID) && !type.equals(QuotaShare.IP)) {
-                throw refusal("Unhandled client quota entity type: " + type);
+                throw refusal("Quotas are for a user, a client-id or an ip, not for " + type);
             }
             if (name.isPresent() && name.get().isEmpty()) {
-                throw refusal("Empty " + type + " not supported");
+                throw refusal("The name of the " + type + " is empty. Give one, or null for the default.");
             }
         });
         if (entity.names().containsKey(QuotaShare.IP) && entity.names().size() > 1) {
-            throw refusal("Invalid quota entity combination, IP entity should not be combined with User or ClientId");
+            throw refusal("A quota for an ip cannot name a user or a client-id too. Set them apart.");
         }
     }
 
     private static void checkValue(OpData op, boolean ofAddress) {
         QuotaKey key = QuotaKey.of(op.key());
         if (key == null || key.isOfAddresses() != ofAddress) {
-            throw refusal("Invalid configuration key " + op.key());
+            throw refusal("This kind of entity has no quota " + op.key());
         }
         double value = op.value();
         if (!Double.isFinite(value)) {
-            throw refusal("Quota " + op.key() + " must be a finite number");
+            throw refusal(op.key() + " is " + value + ". To lift the limit, remove the quota.");
         }
         if (value <= 0) {
-            throw refusal("Quota " + op.key() + " must be greater than 0");
+            throw refusal(op.key() + " is " + value + ". Give more than 0, or remove the quota.");
         }
         if (key.wholeType() != null) {
             if (value > key.largest()) {
-                throw refusal("Proposed value for " + op.key() + " is too large for " + article(key) + ".");
+                throw refusal(op.key() + " does not fit into " + article(key) + ". Give less, or remove the quota.");
             }
             if (Math.abs(Math.rint(value) - value) > EPSILON) {
-                throw refusal(op.key() + " cannot be a fractional value.");
+                throw refusal(op.key() + " takes whole numbers only.");
             }
         }
     }
@@ -162,7 +162,7 @@ public final class AlterClientQuotas {
     }
 
     private static String describe(Entity entity) {
-        var text = new StringBuilder("ClientQuotaEntity(entries={");
+        var text = new StringBuilder();
         String separator = "";
         for (var name : entity.names().entrySet()) {
             text.append(separator)
@@ -171,7 +171,7 @@ public final class AlterClientQuotas {
                     .append(name.getValue().orElse("null"));
             separator = ", ";
         }
-        return text.append("})").toString();
+        return text.toString();
     }
 
     private static ApiException refusal(String message) {

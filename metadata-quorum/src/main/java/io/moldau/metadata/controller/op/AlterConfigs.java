@@ -59,7 +59,7 @@ public final class AlterConfigs {
                 if (!answered.add(named)) {
                     continue;
                 }
-                error = new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once.");
+                error = new ApiError(Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
             } else {
                 try {
                     ConfigResource target = existing(image, named);
@@ -93,7 +93,7 @@ public final class AlterConfigs {
                 if (!answered.add(named)) {
                     continue;
                 }
-                error = new ApiError(Errors.INVALID_REQUEST, "Each resource must appear at most once.");
+                error = new ApiError(Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
             } else {
                 try {
                     ConfigResource target = existing(image, named);
@@ -102,7 +102,7 @@ public final class AlterConfigs {
                         String value = config.value();
                         if (value == null) {
                             throw new ApiException(
-                                    Errors.INVALID_REQUEST, "Null value not supported for : " + config.name());
+                                    Errors.INVALID_REQUEST, "Give a value for, or leave out, the key " + config.name());
                         }
                         wanted.put(config.name(), value);
                     }
@@ -147,15 +147,14 @@ public final class AlterConfigs {
                 }
                 if (image.topics().topic(resource.name()) == null) {
                     throw new ApiException(
-                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + resource.name() + "' does not exist.");
+                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + resource.name() + "'. Check the name, or create it.");
                 }
             }
             case CLIENT_METRICS, GROUP -> {
                 if (resource.name().isEmpty()) {
                     throw new ApiException(
                             Errors.INVALID_REQUEST,
-                            "Default " + (resource.type() == ConfigResource.Type.GROUP ? "group" : "client metrics")
-                                    + " resources are not allowed.");
+                            "Name the " + (resource.type() == ConfigResource.Type.GROUP ? "group" : "subscription") + ": this kind of resource has no default.");
                 }
             }
         }
@@ -179,14 +178,14 @@ public final class AlterConfigs {
         if (!twice.isEmpty()) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "Error due to duplicate config keys: "
+                    "Name each key once. The request repeats "
                             + String.join(",", twice.stream().sorted().toList()));
         }
         for (var change : changes) {
             String key = change.name();
             @Nullable String value = change.value();
             if (value == null && change.configOperation() != 1) {
-                throw new ApiException(Errors.INVALID_REQUEST, "Null value not supported for : " + key);
+                throw new ApiException(Errors.INVALID_REQUEST, "Give a value for, or delete, the key " + key);
             }
             switch (change.configOperation()) {
                 case 0 -> wanted.put(key, Objects.requireNonNull(value));
@@ -218,7 +217,7 @@ public final class AlterConfigs {
     private List<String> parts(ConfigResource resource, @Nullable String current, String key, String operation) {
         if (!validator.isList(resource.type(), key)) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, "Can't " + operation + " to key " + key + " because its type is not LIST.");
+                    Errors.INVALID_CONFIG, key + " is no list, so " + operation + " does not apply to it. Set the whole value.");
         }
         String value = current == null ? validator.defaultValue(resource.type(), key) : current;
         return value == null || value.isEmpty()
@@ -256,11 +255,11 @@ public final class AlterConfigs {
         String after = wanted.get(TopicRules.MIN_INSYNC_REPLICAS);
         if (!resource.name().isEmpty() && after != null && !after.equals(before)) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, "Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
+                    Errors.INVALID_CONFIG, "With eligible leader replicas, all brokers share one min.insync.replicas. Set" + " it for the cluster or a topic.");
         }
         if (resource.name().isEmpty() && before != null && after == null) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
+                    Errors.INVALID_CONFIG, "Eligible leader replicas need a min.insync.replicas for the cluster. Set" + " another value instead of deleting it.");
         }
     }
 

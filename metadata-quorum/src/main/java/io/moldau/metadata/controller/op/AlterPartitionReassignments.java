@@ -83,13 +83,13 @@ public final class AlterPartitionReassignments {
             boolean allowReplicationFactorChange) {
         @Nullable TopicImage topic = image.topics().topic(name);
         if (topic == null) {
-            throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Unable to find a topic named " + name + ".");
+            throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + name + "'.");
         }
         @Nullable PartitionRegistration partition = topic.partition(wanted.partitionIndex());
         if (partition == null) {
             throw new ApiException(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                    "Unable to find partition " + name + ":" + wanted.partitionIndex() + ".");
+                    "Topic '" + name + "' has no partition " + wanted.partitionIndex() + ".");
         }
         var change =
                 new PartitionChange(partition, topic.id(), wanted.partitionIndex(), image.cluster()::isActive, rules);
@@ -115,8 +115,7 @@ public final class AlterPartitionReassignments {
         if (!allowReplicationFactorChange && target.size() != factor) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "The replication factor is changed from " + factor + " to " + target.size()
-                            + ", which the request does not allow.");
+                    "The move would take the number of replicas from " + factor + " to " + target.size() + ", which the request does not allow.");
         }
         // What an earlier move was adding is no part of what the partition had, and need not be kept while it is
         // replaced; unless nothing else is in sync.
@@ -150,8 +149,7 @@ public final class AlterPartitionReassignments {
         if (!clean && !rules.uncleanElection()) {
             throw new ApiException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "Unable to revert partition assignment for " + topic + ":" + partitionId
-                            + " because it would require an unclean leader election.");
+                    "The move of " + topic + "-" + partitionId + " cannot be cancelled: none of its former replicas is in sync. Bring one back," + " or allow unclean leader election.");
         }
         change.assign(replicas, List.of(), List.of(), id -> Placement.onlyDirectory(image.cluster(), id));
         if (!clean) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// sends the password salted and hashed; what is kept is derived from that.
 public final class AlterScramCredentials {
 
-    private static final String TWICE = "A user credential cannot be altered twice in the same request";
+    private static final String TWICE = "The request changes this user twice. Send one change for each user.";
 
     /// What is to become of one user: a record, or why not.
     private record Change(@Nullable MetadataRecord record, ApiError error) {}
@@ -76,14 +76,14 @@ public final class AlterScramCredentials {
 
     private static Change deletion(MetadataImage image, ScramCredentialDeletion deletion) {
         if (deletion.name().isEmpty()) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "The user's name is empty.");
         }
         if (hash(deletion.mechanism()) == null) {
-            return refused(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
+            return refused(Errors.UNSUPPORTED_SASL_MECHANISM, "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.");
         }
         var key = new ScramImage.Key(deletion.name(), deletion.mechanism());
         if (!image.security().scram().credentials().containsKey(key)) {
-            return refused(Errors.RESOURCE_NOT_FOUND, "Attempt to delete a user credential that does not exist");
+            return refused(Errors.RESOURCE_NOT_FOUND, "User " + deletion.name() + " has no password of this mechanism to delete.");
         }
         return new Change(
                 MetadataRecords.of(RemoveUserScramCredentialRecord.newBuilder()
@@ -95,17 +95,17 @@ public final class AlterScramCredentials {
 
     private static Change upsertion(ScramCredentialUpsertion upsertion) {
         if (upsertion.name().isEmpty()) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "The user's name is empty.");
         }
         ScramHash hash = hash(upsertion.mechanism());
         if (hash == null) {
-            return refused(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
+            return refused(Errors.UNSUPPORTED_SASL_MECHANISM, "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.");
         }
         if (upsertion.iterations() < ScramHash.MIN_ITERATIONS) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
+            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Hash the password with at least " + ScramHash.MIN_ITERATIONS + " iterations.");
         }
         if (upsertion.iterations() > ScramHash.MAX_ITERATIONS) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
+            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Hash the password with at most " + ScramHash.MAX_ITERATIONS + " iterations.");
         }
         byte[] salted = upsertion.saltedPassword();
         if (salted.length == 0) {

@@ -90,26 +90,25 @@ public final class CreateAcls {
     private static String reasonAgainst(AclEntry entry) {
         ResourceType type = entry.resourceType();
         if (type == ResourceType.CLUSTER && !entry.resourceName().equals(ResourceType.CLUSTER_NAME)) {
-            return "The only valid name for the CLUSTER resource is " + ResourceType.CLUSTER_NAME;
+            return "An ACL for the cluster must call it " + ResourceType.CLUSTER_NAME;
         }
         if (entry.resourceName().isEmpty()) {
-            return "Invalid empty resource name";
+            return "The ACL names no resource. Give a name, or * for all.";
         }
         if (type == ResourceType.UNKNOWN || type == ResourceType.ANY) {
-            return "Invalid resourceType " + type;
+            return "An ACL needs a definite resource type, not " + type;
         }
         if (entry.patternType() != PatternType.LITERAL && entry.patternType() != PatternType.PREFIXED) {
-            return "Invalid patternType " + entry.patternType();
+            return "An ACL needs a definite pattern type, not " + entry.patternType();
         }
         if (entry.operation() == AclOperation.UNKNOWN || entry.operation() == AclOperation.ANY) {
-            return "Invalid operation " + entry.operation();
+            return "An ACL needs a definite operation, not " + entry.operation();
         }
         if (entry.permission() != AclPermission.ALLOW && entry.permission() != AclPermission.DENY) {
-            return "Invalid permissionType " + entry.permission();
+            return "An ACL needs a definite permission, not " + entry.permission();
         }
         if (entry.principal().indexOf(':') < 0) {
-            return "Could not parse principal from `" + entry.principal()
-                    + "` (no colon is present separating the principal type from the principal name)";
+            return "The principal '" + entry.principal() + "' has no type. Write it like User:alice.";
         }
         return HostPattern.reasonAgainst(entry.host());
     }

@@ -53,7 +53,7 @@ public final class CreatePartitions {
             if (duplicates.contains(topic.name())) {
                 if (answered.add(topic.name())) {
                     results.add(result.setErrorCode(Errors.INVALID_REQUEST.code())
-                            .setErrorMessage("Duplicate topic name."));
+                            .setErrorMessage("The request names this topic twice. Name it once."));
                 }
                 continue;
             }
@@ -63,8 +63,7 @@ public final class CreatePartitions {
                 if (records.size() + own.size() > CreateTopics.MAX_PARTITIONS) {
                     throw new ApiException(
                             Errors.POLICY_VIOLATION,
-                            "Excessively large number of partitions per request: at most " + CreateTopics.MAX_PARTITIONS
-                                    + " can be created at once.");
+                            "One request creates at most " + CreateTopics.MAX_PARTITIONS + " partitions. Split it.");
                 }
                 records.addAll(own);
             } catch (ApiException e) {
@@ -85,19 +84,17 @@ public final class CreatePartitions {
         int existing = topic.partitions().size();
         int added = request.count() - existing;
         if (added == 0) {
-            throw new ApiException(Errors.INVALID_PARTITIONS, "Topic already has " + existing + " partition(s).");
+            throw new ApiException(Errors.INVALID_PARTITIONS, "The partition count of '" + topic.name() + "' is " + existing + " already. Give the new total.");
         }
         if (added < 0) {
             throw new ApiException(
                     Errors.INVALID_PARTITIONS,
-                    "The topic " + topic.name() + " currently has " + existing + " partition(s); " + request.count()
-                            + " would not be an increase.");
+                    "Topic '" + topic.name() + "' cannot shrink from " + existing + " to " + request.count() + " partitions. Give a larger total.");
         }
         if (added > CreateTopics.MAX_PARTITIONS) {
             throw new ApiException(
                     Errors.POLICY_VIOLATION,
-                    "Excessively large number of partitions per request: at most " + CreateTopics.MAX_PARTITIONS
-                            + " can be created at once.");
+                    "One request creates at most " + CreateTopics.MAX_PARTITIONS + " partitions. Split it.");
         }
         @Nullable PartitionRegistration first = topic.partition(0);
         int replicationFactor = first == null ? 1 : first.replicas().size();
@@ -122,8 +119,7 @@ public final class CreatePartitions {
         if (assignments.size() != added) {
             throw new ApiException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "Attempted to add " + added + " additional partition(s), but only " + assignments.size()
-                            + " assignment(s) were specified.");
+                    "Give one list of replicas for each new partition: " + added + ", not " + assignments.size() + ".");
         }
         var placements = new ArrayList<List<Integer>>();
         for (CreatePartitionsAssignment assignment : assignments) {

@@ -81,7 +81,7 @@ public final class CreateTopics {
         for (CreatableTopic topic : request.topics()) {
             if (duplicates.contains(topic.name())) {
                 if (answered.add(topic.name())) {
-                    results.add(failure(topic, new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name.")));
+                    results.add(failure(topic, new ApiError(Errors.INVALID_REQUEST, "The request names this topic twice. Name it once.")));
                 }
                 continue;
             }
@@ -89,8 +89,7 @@ public final class CreateTopics {
                 if (tooMany) {
                     throw new ApiException(
                             Errors.POLICY_VIOLATION,
-                            "Excessively large number of partitions per request: at most " + MAX_PARTITIONS
-                                    + " can be created at once.");
+                            "One request creates at most " + MAX_PARTITIONS + " partitions. Split it.");
                 }
                 List<MetadataRecord> own = new ArrayList<>();
                 results.add(create(delta.current(), topic, own, quota));
@@ -173,20 +172,21 @@ public final class CreateTopics {
     private static void checkName(MetadataImage image, String name) {
         if (name.equals(METADATA_TOPIC)) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "Creation of internal topic " + METADATA_TOPIC + " is prohibited.");
+                    Errors.INVALID_REQUEST, "The name " + METADATA_TOPIC + " belongs to the metadata log. Choose another.");
         }
         Optional<String> problem = TopicNames.problem(name);
         if (problem.isPresent()) {
             throw new ApiException(Errors.INVALID_TOPIC_EXCEPTION, problem.get());
         }
         if (image.topics().topic(name) != null) {
-            throw new ApiException(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
+            // Scripts around the topic tool look for "already exists".
+            throw new ApiException(Errors.TOPIC_ALREADY_EXISTS, "A topic called '" + name + "' already exists. Use it, or choose another name.");
         }
         Optional<String> collision = TopicNames.collision(image.topics(), name);
         if (collision.isPresent()) {
             throw new ApiException(
                     Errors.INVALID_TOPIC_EXCEPTION,
-                    "Topic '" + name + "' collides with existing topic: " + collision.get());
+                    "Choose another name: '.' and '_' count as the same, so '" + name + "' collides with " + collision.get());
         }
     }
 
@@ -196,7 +196,7 @@ public final class CreateTopics {
             String value = config.value();
             if (value == null) {
                 throw new ApiException(
-                        Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + config.name());
+                        Errors.INVALID_CONFIG, "Give a value for, or leave out, the key " + config.name());
             }
             overrides.put(config.name(), value);
         }
@@ -211,12 +211,12 @@ public final class CreateTopics {
         if (topic.replicationFactor() != -1) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "A manual partition assignment was specified, but replication factor was not set to -1.");
+                    "Give lists of replicas or a replication factor, not both: set the factor to -1.");
         }
         if (topic.numPartitions() != -1) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "A manual partition assignment was specified, but numPartitions was not set to -1.");
+                    "Give lists of replicas or a partition count, not both: set the count to -1.");
         }
         var partitions = new TreeMap<Integer, PartitionRegistration>();
         int replicationFactor = 0;
@@ -225,7 +225,7 @@ public final class CreateTopics {
             if (partitions.containsKey(partition)) {
                 throw new ApiException(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        "Found multiple manual partition assignments for partition " + partition);
+                        "Give one list of replicas, not several, for partition " + partition);
             }
             Placement.checkManual(image.cluster(), assignment.brokerIds(), replicationFactor);
             replicationFactor = assignment.brokerIds().size();
@@ -235,7 +235,7 @@ public final class CreateTopics {
             if (!partitions.containsKey(partition)) {
                 throw new ApiException(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        "partitions should be a consecutive 0-based integer sequence");
+                        "Partition " + partition + " has no list of replicas. Number them from 0, without gaps.");
             }
         }
         return partitions;
@@ -245,11 +245,11 @@ public final class CreateTopics {
         if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "Replication factor must be larger than 0, or -1 to use the default value.");
+                    "A topic cannot have " + topic.replicationFactor() + " replicas. Give 1 or more, or -1 for default.replication.factor.");
         }
         if (topic.numPartitions() < -1 || topic.numPartitions() == 0) {
             throw new ApiException(
-                    Errors.INVALID_PARTITIONS, "Number of partitions was set to an invalid non-positive value.");
+                    Errors.INVALID_PARTITIONS, "A topic cannot have " + topic.numPartitions() + " partitions. Give 1 or more, or -1 for num.partitions.");
         }
         int count = topic.numPartitions() == -1 ? settings.defaultPartitions() : topic.numPartitions();
         int replicationFactor =

@@ -39,8 +39,8 @@ public final class DeleteAcls {
                         .setErrorMessage(
                                 filter.resourceType() == ResourceType.UNKNOWN
                                                 || filter.patternType() == PatternType.UNKNOWN
-                                        ? "Unknown patternFilter."
-                                        : "Unknown entryFilter."));
+                                        ? "The filter has an unknown resource type or pattern type."
+                                        : "The filter has an unknown operation or permission."));
                 continue;
             }
             List<DeleteAclsMatchingAcl> matching = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class DeleteAcls {
         if (found.size() > CreateAcls.MAX_RECORDS) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "Cannot remove more than " + CreateAcls.MAX_RECORDS + " acls in a single delete operation.");
+                    "One request deletes at most " + CreateAcls.MAX_RECORDS + " ACLs. Use narrower filters.");
         }
         List<MetadataRecord> records = new ArrayList<>();
         found.forEach(id -> records.add(MetadataRecords.of(RemoveAccessControlEntryRecord.newBuilder()

@@ -47,19 +47,18 @@ public final class DescribeClientQuotas {
         for (ComponentData component : components) {
             String type = component.entityType();
             if (type.isEmpty()) {
-                throw refusal("Invalid empty entity type.");
+                throw refusal("A part of the filter has no type. Give user, client-id or ip.");
             }
             if (filter.containsKey(type)) {
-                throw refusal("Entity type " + type + " cannot appear more than once in the filter.");
+                throw refusal("The filter names " + type + " twice. Name it once.");
             }
             if (!type.equals(QuotaShare.USER) && !type.equals(QuotaShare.CLIENT_ID) && !type.equals(QuotaShare.IP)) {
-                throw new ApiException(Errors.UNSUPPORTED_VERSION, "Unsupported entity type " + type);
+                throw new ApiException(Errors.UNSUPPORTED_VERSION, "Quotas are for a user, a client-id or an ip, not for " + type);
             }
             filter.put(type, predicate(component));
         }
         if (filter.containsKey(QuotaShare.IP) && filter.size() > 1) {
-            throw refusal("Invalid entity filter component combination. IP filter component should not be used with "
-                    + "user or clientId filter component.");
+            throw refusal("A filter for an ip cannot name a user or a client-id too. Ask for them apart.");
         }
         return filter;
     }
@@ -69,23 +68,23 @@ public final class DescribeClientQuotas {
         switch (component.matchType()) {
             case EXACT -> {
                 if (match.isEmpty()) {
-                    throw refusal("Request specified MATCH_TYPE_EXACT, but set match string to null.");
+                    throw refusal("A filter for an exact name needs that name.");
                 }
                 return match::equals;
             }
             case DEFAULT -> {
                 if (match.isPresent()) {
-                    throw refusal("Request specified MATCH_TYPE_DEFAULT, but also specified a match string.");
+                    throw refusal("A filter for the default takes no name. Send null.");
                 }
                 return Optional::isEmpty;
             }
             case SPECIFIED -> {
                 if (match.isPresent()) {
-                    throw refusal("Request specified MATCH_TYPE_SPECIFIED, but also specified a match string.");
+                    throw refusal("A filter for any name takes no name. Send null.");
                 }
                 return name -> true;
             }
-            default -> throw refusal("Unknown match type " + component.matchType());
+            default -> throw refusal("A filter matches by 0 (a name), 1 (the default) or 2 (any name), not by " + component.matchType());
         }
     }
 

@@ -85,7 +85,7 @@ public final class ElectLeaders {
         if (topic == null || partition == null) {
             return new ApiError(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                    topic == null ? "No such topic." : "No such partition as " + topic.name() + "-" + partitionId);
+                    topic == null ? "No such topic." : "Topic '" + topic.name() + "' has no partition " + partitionId);
         }
         if (unclean
                 ? image.cluster().isActive(partition.leader())

@@ -33,27 +33,23 @@ final class Placement {
     /// @param replicationFactor what the list's length has to be, or 0 if any will do
     static void checkManual(ClusterImage cluster, List<Integer> replicas, int replicationFactor) {
         if (replicas.isEmpty()) {
-            throw invalid("The manual partition assignment includes an empty replica list.");
+            throw invalid("A list of replicas is empty. Name at least one broker.");
         }
         var seen = new HashSet<Integer>();
         for (int id : replicas) {
             BrokerRegistration broker = cluster.broker(id);
             if (broker == null) {
-                throw invalid("The manual partition assignment includes broker " + id
-                        + ", but no such broker is registered.");
+                throw invalid("Broker " + id + " is not registered, so it can take no replica. Name another, or start it.");
             }
             if (!broker.takesReplicas()) {
-                throw invalid("The manual partition assignment includes broker " + id
-                        + ", but all its log directories are cordoned.");
+                throw invalid("Broker " + id + " can take no replica: all its log directories are cordoned. Name another.");
             }
             if (!seen.add(id)) {
-                throw invalid("The manual partition assignment includes the broker " + id + " more than once.");
+                throw invalid("A list of replicas has broker " + id + " more than once. Name different brokers.");
             }
         }
         if (replicationFactor != 0 && replicas.size() != replicationFactor) {
-            throw invalid("The manual partition assignment includes a partition with " + replicas.size()
-                    + " replica(s), but this is not consistent with previous partitions, which have "
-                    + replicationFactor + " replica(s).");
+            throw invalid("The lists of replicas differ in length: " + replicas.size() + " and " + replicationFactor + ". Give every partition as many.");
         }
     }
 
@@ -61,8 +57,7 @@ final class Placement {
     static PartitionRegistration newPartition(ClusterImage cluster, List<Integer> replicas, int partition) {
         List<Integer> isr = replicas.stream().filter(cluster::isActive).toList();
         if (isr.isEmpty()) {
-            throw invalid("All brokers specified in the manual partition assignment for partition " + partition
-                    + " are fenced or in controlled shutdown.");
+            throw invalid("Nobody could lead partition " + partition + ": all its brokers are fenced or stopping. Name one that is up.");
         }
         List<Uuid> directories =
                 replicas.stream().map(id -> onlyDirectory(cluster, id)).toList();

@@ -13,14 +13,13 @@ public final class TopicNames {
     /// What is wrong with the name by itself.
     public static Optional<String> problem(String name) {
         if (name.isEmpty()) {
-            return Optional.of("Topic name is invalid: the empty string is not allowed");
+            return Optional.of("A topic's name cannot be empty.");
         }
         if (name.equals(".") || name.equals("..")) {
-            return Optional.of("Topic name is invalid: '" + name + "' is not allowed");
+            return Optional.of("Topic '" + name + "' has an invalid name: file systems reserve it.");
         }
         if (name.length() > MAX_LENGTH) {
-            return Optional.of("Topic name is invalid: the length of '" + name
-                    + "' is longer than the max allowed length " + MAX_LENGTH);
+            return Optional.of("Topic '" + name + "' has an invalid name: shorten it to a length of " + MAX_LENGTH);
         }
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
@@ -31,8 +30,7 @@ public final class TopicNames {
                     || c == '_'
                     || c == '-';
             if (!legal) {
-                return Optional.of("Topic name is invalid: '" + name + "' contains one or more characters other than "
-                        + "ASCII alphanumerics, '.', '_' and '-'");
+                return Optional.of("Topic '" + name + "' has an invalid name: only ASCII letters, digits, '.', '_' and '-' are allowed.");
             }
         }
         return Optional.empty();

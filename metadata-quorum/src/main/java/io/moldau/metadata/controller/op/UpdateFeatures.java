@@ -124,7 +124,7 @@ public final class UpdateFeatures {
             throw refused(
                     update,
                     range == null
-                            ? node + " does not support this feature."
+                            ? node + " runs a release without this feature."
                             : node + " supports only levels " + range.min() + " to " + range.max() + ".");
         }
     }
@@ -148,7 +148,7 @@ public final class UpdateFeatures {
     private static ApiException refused(FeatureUpdateKey update, String why) {
         return new ApiException(
                 Errors.INVALID_UPDATE_VERSION,
-                "Invalid update version " + update.maxVersionLevel() + " for feature " + update.feature() + ". " + why);
+                "Feature " + update.feature() + " cannot go to level " + update.maxVersionLevel() + ". " + why);
     }
 
     /// What goes along with switching eligible leaders on or off: with them everybody goes by one

@@ -81,8 +81,7 @@ final class Membership {
                 if (existing.nodeId() == voter.nodeId()) {
                     throw new ApiException(
                             Errors.DUPLICATE_VOTER,
-                            "The voter id for " + voter.key() + " is already part of the set of voters " + keys(voters)
-                                    + ".");
+                            "Node " + voter.nodeId() + " votes already: the voters are " + keys(voters) + ". Remove it before adding it anew.");
                 }
             }
             if (voter.directoryId().equals(Uuid.ZERO) || voter.host().isEmpty()) {

@@ -104,17 +104,9 @@ class AclOperationsTest {
         assertThat(response.results().stream().map(result -> String.valueOf(result.errorMessage())))
                 .containsExactly(
                         "null",
-                        "Invalid empty resource name",
-                        "The only valid name for the CLUSTER resource is kafka-cluster",
-                        "Invalid resourceType ANY",
-                        "Invalid patternType MATCH",
-                        "Invalid operation ANY",
-                        "Invalid permissionType ANY",
-                        "Could not parse principal from `alice` (no colon is present separating the principal type from"
-                                + " the principal name)",
-                        "Host pattern cannot be null or empty",
-                        "Invalid CIDR notation '10.0.0.0/33': after the slash comes a number from 0 to 32",
-                        "Invalid CIDR notation 'example.com/8': what is before the slash is no address");
+                        "The ACL names no resource. Give a name, or * for all.","An ACL for the cluster must call it kafka-cluster","An ACL needs a definite resource type, not ANY","An ACL needs a definite pattern type, not MATCH","An ACL needs a definite operation, not ANY","An ACL needs a definite permission, not ANY","The principal 'alice' has no type. Write it like User:alice.","The ACL names no host. Give an address, a network, or * for all.",
+                        "'10.0.0.0/33' is no network: after the slash comes a number from 0 to 32",
+                        "'example.com/8' is no network: what is before the slash is no address");
         assertThat(names()).containsExactly("good");
     }
 
@@ -133,12 +125,12 @@ class AclOperationsTest {
                         .filterResults()
                         .getFirst()
                         .errorMessage())
-                .isEqualTo("Unknown patternFilter.");
+                .isEqualTo("The filter has an unknown resource type or pattern type.");
         assertThat(delete(filter("x", PatternType.ANY).setOperation((byte) 99))
                         .filterResults()
                         .getFirst()
                         .errorMessage())
-                .isEqualTo("Unknown entryFilter.");
+                .isEqualTo("The filter has an unknown operation or permission.");
         assertThat(names()).containsExactly("x");
     }
 
@@ -155,7 +147,7 @@ class AclOperationsTest {
         assertThatThrownBy(() -> delete(filter(null, PatternType.ANY)))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.error()).isEqualTo(Errors.INVALID_REQUEST))
-                .hasMessage("Cannot remove more than 10000 acls in a single delete operation.");
+                .hasMessage("One request deletes at most 10000 ACLs. Use narrower filters.");
         assertThat(names()).hasSize(CreateAcls.MAX_RECORDS + 1);
     }
 }

@@ -308,8 +308,7 @@ class BrokerOperationsTest {
                 .containsExactly(1);
         assertThatThrownBy(() -> Placement.checkManual(image[0].cluster(), List.of(1, 0), 0))
                 .isInstanceOf(ApiException.class)
-                .hasMessage("The manual partition assignment includes broker 0, but all its log directories are"
-                        + " cordoned.");
+                .hasMessage("Broker 0 can take no replica: all its log directories are cordoned. Name another.");
         // It is in a snapshot too.
         assertThat(BrokerRegistration.from(broker(image[0], 0).toRecord())).isEqualTo(broker(image[0], 0));
 

@@ -167,8 +167,8 @@ class FeatureOperationsTest {
                 List.of(),
                 Map.of());
         MetadataImage withOldBroker = TestImages.apply(cluster(), List.of(MetadataRecords.of(oldBroker.toRecord())));
-        assertRefused(withOldBroker, update(ELR, 1, UPGRADE), "Broker 7 does not support this feature");
-        assertRefused(cluster(), update("no.such.feature", 1, UPGRADE), "does not support this feature");
+        assertRefused(withOldBroker, update(ELR, 1, UPGRADE), "Broker 7 runs a release without this feature");
+        assertRefused(cluster(), update("no.such.feature", 1, UPGRADE), "runs a release without this feature");
         assertRefused(cluster(), update(FeaturesImage.METADATA_VERSION, 34, UPGRADE), "supports only levels");
     }
 

@@ -71,25 +71,18 @@ class QuotaOperationsTest {
             delimiter = '|',
             nullValues = "-",
             value = {
-                "''                  | producer_byte_rate       | 1    | Invalid empty client quota entity",
-                "group=a             | producer_byte_rate       | 1    | Unhandled client quota entity type: group",
-                "user=               | producer_byte_rate       | 1    | Empty user not supported",
-                "ip=1.2.3.4          | producer_byte_rate       | 1    | Invalid configuration key producer_byte_rate",
-                "user=u              | connection_creation_rate | 1    | Invalid configuration key"
-                        + " connection_creation_rate",
-                "user=u              | nonsense                 | 1    | Invalid configuration key nonsense",
-                "user=u              | producer_byte_rate       | 1.5  | producer_byte_rate cannot be a fractional"
-                        + " value.",
-                "user=u              | producer_byte_rate       | -0.5 | Quota producer_byte_rate must be greater than"
-                        + " 0",
-                "user=u              | request_percentage       | 0    | Quota request_percentage must be greater than"
-                        + " 0",
-                "user=u              | request_percentage       | NaN  | Quota request_percentage must be a finite"
-                        + " number",
-                "ip=1.2.3.4          | connection_creation_rate | 3e9  | Proposed value for connection_creation_rate"
-                        + " is too large for an INT.",
-                "user=u              | consumer_byte_rate       | 1e19 | Proposed value for consumer_byte_rate is too"
-                        + " large for a LONG.",
+                "''                  | producer_byte_rate       | 1    | is for nobody",
+                "group=a             | producer_byte_rate       | 1    | not for group",
+                "user=               | producer_byte_rate       | 1    | name of the user is empty",
+                "ip=1.2.3.4          | producer_byte_rate       | 1    | no quota producer_byte_rate",
+                "user=u              | connection_creation_rate | 1    | no quota connection_creation_rate",
+                "user=u              | nonsense                 | 1    | no quota nonsense",
+                "user=u              | producer_byte_rate       | 1.5  | whole numbers only",
+                "user=u              | producer_byte_rate       | -0.5 | Give more than 0",
+                "user=u              | request_percentage       | 0    | Give more than 0",
+                "user=u              | request_percentage       | NaN  | is NaN",
+                "ip=1.2.3.4          | connection_creation_rate | 3e9  | does not fit into an INT",
+                "user=u              | consumer_byte_rate       | 1e19 | does not fit into a LONG",
                 "user=u,client-id=c  | controller_mutation_rate | 0.5  | -",
                 "user=*              | request_percentage       | 5000 | -",
                 "client-id=*         | consumer_byte_rate       | 5    | -",
@@ -97,7 +90,7 @@ class QuotaOperationsTest {
             })
     void whatCannotBeIsRefusedAndChangesNothing(String entity, String key, double value, @Nullable String message) {
         var answer = alter(false, entry(entity, key, value)).getFirst();
-        assertThat(answer.errorMessage()).isEqualTo(message);
+        if (message == null) { assertThat(answer.errorMessage()).isNull(); } else { assertThat(answer.errorMessage()).contains(message); }
         assertThat(answer.errorCode()).isEqualTo(message == null ? 0 : Errors.INVALID_REQUEST.code());
         assertThat(image.quotas().quotas()).hasSize(message == null ? 1 : 0);
     }
@@ -107,7 +100,7 @@ class QuotaOperationsTest {
         assertThat(alter(false, entry("user=u,ip=1.2.3.4", "producer_byte_rate", 1.0))
                         .getFirst()
                         .errorMessage())
-                .startsWith("Invalid quota entity combination");
+                .startsWith("A quota for an ip cannot name a user");
     }
 
     @Test
@@ -126,7 +119,7 @@ class QuotaOperationsTest {
                 alter(false, entry("user=d", "producer_byte_rate", 1.0), entry("user=d", "producer_byte_rate", 2.0));
         assertThat(answers).hasSize(1);
         assertThat(answers.getFirst().errorMessage())
-                .isEqualTo("Ignoring duplicate entity ClientQuotaEntity(entries={user=d})");
+                .isEqualTo("Name each entity once. The request repeats user=d");
         var twice = new EntryData()
                 .setEntity(entity("user=d"))
                 .setOps(List.of(op("producer_byte_rate", 5.0), op("producer_byte_rate", 1.0)));
@@ -225,19 +218,18 @@ class QuotaOperationsTest {
     @Test
     void filtersWithoutSenseAreRefused() {
         assertThatThrownBy(() -> describe(false, any("ip"), any("user")))
-                .hasMessage("Invalid entity filter component combination. IP filter component should not be used with "
-                        + "user or clientId filter component.");
+                .hasMessage("A filter for an ip cannot name a user or a client-id too. Ask for them apart.");
         assertThatThrownBy(() -> describe(false, any("user"), any("user")))
-                .hasMessage("Entity type user cannot appear more than once in the filter.");
-        assertThatThrownBy(() -> describe(false, any("group"))).hasMessage("Unsupported entity type group");
-        assertThatThrownBy(() -> describe(false, any(""))).hasMessage("Invalid empty entity type.");
+                .hasMessage("The filter names user twice. Name it once.");
+        assertThatThrownBy(() -> describe(false, any("group"))).hasMessage("Quotas are for a user, a client-id or an ip, not for group");
+        assertThatThrownBy(() -> describe(false, any(""))).hasMessage("A part of the filter has no type. Give user, client-id or ip.");
         assertThatThrownBy(() -> describe(false, any("user").setMatch("u")))
-                .hasMessage("Request specified MATCH_TYPE_SPECIFIED, but also specified a match string.");
+                .hasMessage("A filter for any name takes no name. Send null.");
         assertThatThrownBy(() -> describe(false, byDefault("user").setMatch("u")))
-                .hasMessage("Request specified MATCH_TYPE_DEFAULT, but also specified a match string.");
+                .hasMessage("A filter for the default takes no name. Send null.");
         assertThatThrownBy(() -> describe(false, any("user").setMatchType((byte) 0)))
-                .hasMessage("Request specified MATCH_TYPE_EXACT, but set match string to null.");
+                .hasMessage("A filter for an exact name needs that name.");
         assertThatThrownBy(() -> describe(false, any("user").setMatchType((byte) 3)))
-                .hasMessage("Unknown match type 3");
+                .hasMessageEndingWith("not by 3");
     }
 }

@@ -226,8 +226,7 @@ class ReassignmentTest {
         ReassignablePartitionResponse answer = refused(request(null));
         assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
         assertThat(answer.errorMessage())
-                .isEqualTo("Unable to revert partition assignment for t:0 because it would require an unclean leader"
-                        + " election.");
+                .contains("t-0 cannot be cancelled", "unclean leader election");
     }
 
     @Test
@@ -262,16 +261,16 @@ class ReassignmentTest {
     void whatCannotBeIsSaid() {
         assertThat(refused(request(List.of())).errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
         assertThat(refused(request(List.of(0, 0))).errorMessage()).contains("more than once");
-        assertThat(refused(request(List.of(0, 9))).errorMessage()).contains("no such broker");
+        assertThat(refused(request(List.of(0, 9))).errorMessage()).contains("Broker 9 is not registered");
         var shrunk = request(List.of(0, 1)).setAllowReplicationFactorChange(false);
         assertThat(refused(shrunk).errorCode()).isEqualTo(Errors.INVALID_REPLICATION_FACTOR.code());
-        assertThat(refused(shrunk).errorMessage()).startsWith("The replication factor is changed from 3 to 2");
+        assertThat(refused(shrunk).errorMessage()).startsWith("The move would take the number of replicas from 3 to 2");
         var elsewhere = request(List.of(0, 1, 2));
         elsewhere.topics().getFirst().setName("nothing");
         assertThat(refused(elsewhere).errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         var beyond = request(List.of(0, 1, 2));
         beyond.topics().getFirst().partitions().getFirst().setPartitionIndex(7);
-        assertThat(refused(beyond).errorMessage()).isEqualTo("Unable to find partition t:7.");
+        assertThat(refused(beyond).errorMessage()).isEqualTo("Topic 't' has no partition 7.");
         var twice = request(List.of(3, 4, 5));
         twice.topics()
                 .getFirst()

@@ -49,7 +49,7 @@ class TopicOperationsTest {
         @Override
         public Optional<ApiError> validate(ConfigResource resource, Map<String, String> overrides) {
             return overrides.containsKey("bad.key")
-                    ? Optional.of(new ApiError(Errors.INVALID_CONFIG, "Unknown topic config name: bad.key"))
+                    ? Optional.of(new ApiError(Errors.INVALID_CONFIG, "There is no topic setting bad.key"))
                     : Optional.empty();
         }
     };
@@ -149,21 +149,21 @@ class TopicOperationsTest {
 
     @Test
     void namesAreChecked() {
-        assertError(topic("", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "the empty string is not allowed");
-        assertError(topic(".", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "'.' is not allowed");
-        assertError(topic("..", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "'..' is not allowed");
-        assertError(topic("a b", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "ASCII alphanumerics");
-        assertError(topic("\u00fc", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "ASCII alphanumerics");
-        assertError(topic("x".repeat(250), 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "max allowed length 249");
-        assertError(topic("__cluster_metadata", 1, 1), Errors.INVALID_REQUEST, "prohibited");
+        assertError(topic("", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "cannot be empty");
+        assertError(topic(".", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "'.' has an invalid name");
+        assertError(topic("..", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "'..' has an invalid name");
+        assertError(topic("a b", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "only ASCII letters");
+        assertError(topic("\u00fc", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "only ASCII letters");
+        assertError(topic("x".repeat(250), 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "length of 249");
+        assertError(topic("__cluster_metadata", 1, 1), Errors.INVALID_REQUEST, "metadata log");
         create(TestImages.withBrokers(1), topic("x".repeat(249), 1, 1), topic("A.b_C-9", 1, 1));
     }
 
     @Test
     void aTopicThatExistsOrCollidesIsRefused() {
         MetadataImage image = create(TestImages.withBrokers(1), topic("a.b", 1, 1), topic("plain", 1, 1));
-        assertError(image, topic("a.b", 1, 1), Errors.TOPIC_ALREADY_EXISTS, "Topic 'a.b' already exists.");
-        assertError(image, topic("a_b", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "collides with existing topic: a.b");
+        assertError(image, topic("a.b", 1, 1), Errors.TOPIC_ALREADY_EXISTS, "'a.b' already exists.");
+        assertError(image, topic("a_b", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "collides with a.b");
         var response = plan(TestImages.withBrokers(1), topic("x_y", 1, 1), topic("x.y", 1, 1));
         assertThat(response.topics().get(0).errorCode()).isZero();
         assertThat(Errors.forCode(response.topics().get(1).errorCode())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
@@ -198,36 +198,36 @@ class TopicOperationsTest {
 
     @Test
     void sizesAreChecked() {
-        assertError(topic("t", 0, 1), Errors.INVALID_PARTITIONS, "non-positive");
-        assertError(topic("t", -2, 1), Errors.INVALID_PARTITIONS, "non-positive");
-        assertError(topic("t", 1, 0), Errors.INVALID_REPLICATION_FACTOR, "larger than 0, or -1");
-        assertError(topic("t", 1, 4), Errors.INVALID_REPLICATION_FACTOR, "only 3 broker(s)");
-        assertError(TestImages.empty(), topic("t", 1, 1), Errors.INVALID_REPLICATION_FACTOR, "no broker");
-        assertError(topic("t", 10_001, 1), Errors.POLICY_VIOLATION, "Excessively large number of partitions");
+        assertError(topic("t", 0, 1), Errors.INVALID_PARTITIONS, "partitions. Give 1 or more");
+        assertError(topic("t", -2, 1), Errors.INVALID_PARTITIONS, "partitions. Give 1 or more");
+        assertError(topic("t", 1, 0), Errors.INVALID_REPLICATION_FACTOR, "1 or more, or -1");
+        assertError(topic("t", 1, 4), Errors.INVALID_REPLICATION_FACTOR, "only 3 can take");
+        assertError(TestImages.empty(), topic("t", 1, 1), Errors.INVALID_REPLICATION_FACTOR, "none is registered");
+        assertError(topic("t", 10_001, 1), Errors.POLICY_VIOLATION, "at most 10000 partitions");
     }
 
     @Test
     void assignmentsAreChecked() {
         assertError(
-                assigned("t", new Integer[] {}), Errors.INVALID_REPLICA_ASSIGNMENT, "includes an empty replica list");
-        assertError(assigned("t", new Integer[] {0, 9}), Errors.INVALID_REPLICA_ASSIGNMENT, "no such broker");
+                assigned("t", new Integer[] {}), Errors.INVALID_REPLICA_ASSIGNMENT, "list of replicas is empty");
+        assertError(assigned("t", new Integer[] {0, 9}), Errors.INVALID_REPLICA_ASSIGNMENT, "9 is not registered");
         assertError(assigned("t", new Integer[] {0, 0}), Errors.INVALID_REPLICA_ASSIGNMENT, "more than once");
         assertError(
                 assigned("t", new Integer[] {0, 1}, new Integer[] {2}),
                 Errors.INVALID_REPLICA_ASSIGNMENT,
-                "not consistent with previous partitions");
+                "differ in length");
         assertError(
-                assigned("t", new Integer[] {0}).setNumPartitions(1), Errors.INVALID_REQUEST, "numPartitions was not");
+                assigned("t", new Integer[] {0}).setNumPartitions(1), Errors.INVALID_REQUEST, "set the count to -1");
         assertError(
                 assigned("t", new Integer[] {0}).setReplicationFactor((short) 1),
                 Errors.INVALID_REQUEST,
-                "replication factor was not");
+                "set the factor to -1");
         CreatableTopic gap = assigned("t", new Integer[] {0}, new Integer[] {1});
         gap.assignments().get(1).setPartitionIndex(2);
-        assertError(gap, Errors.INVALID_REPLICA_ASSIGNMENT, "consecutive 0-based");
+        assertError(gap, Errors.INVALID_REPLICA_ASSIGNMENT, "without gaps");
         CreatableTopic twice = assigned("t", new Integer[] {0}, new Integer[] {1});
         twice.assignments().get(1).setPartitionIndex(0);
-        assertError(twice, Errors.INVALID_REPLICA_ASSIGNMENT, "multiple manual partition assignments");
+        assertError(twice, Errors.INVALID_REPLICA_ASSIGNMENT, "not several");
 
         MetadataImage image = create(TestImages.withBrokers(3), assigned("t", new Integer[] {2, 0}));
         assertThat(TestImages.partition(image, "t", 0).replicas()).containsExactly(2, 0);
@@ -251,21 +251,21 @@ class TopicOperationsTest {
                         .setConfigs(List.of(
                                 new CreatableTopicConfig().setName("bad.key").setValue("1"))),
                 Errors.INVALID_CONFIG,
-                "Unknown topic config name: bad.key");
+                "There is no topic setting bad.key");
         assertError(
                 topic("t", 1, 1)
                         .setConfigs(List.of(new CreatableTopicConfig()
                                 .setName("retention.ms")
                                 .setValue(null))),
                 Errors.INVALID_CONFIG,
-                "Null value not supported for topic configs: retention.ms");
+                "Give a value for, or leave out, the key retention.ms");
     }
 
     @Test
     void duplicatesInARequestFailTogetherAndOnce() {
         var response = plan(TestImages.withBrokers(1), topic("t", 1, 1), topic("u", 1, 1), topic("t", 2, 1));
         assertThat(response.topics()).hasSize(2);
-        assertThat(response.topics().get(0).errorMessage()).isEqualTo("Duplicate topic name.");
+        assertThat(response.topics().get(0).errorMessage()).isEqualTo("The request names this topic twice. Name it once.");
         assertThat(response.topics().get(1).errorCode()).isZero();
     }
 
@@ -325,14 +325,14 @@ class TopicOperationsTest {
                 named("a"));
         assertThat(error(response, 0)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(error(response, 1)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
-        assertThat(response.responses().get(2).errorMessage()).contains("both topic name and topic id");
-        assertThat(response.responses().get(3).errorMessage()).contains("Neither topic name nor id");
+        assertThat(response.responses().get(2).errorMessage()).contains("not both");
+        assertThat(response.responses().get(3).errorMessage()).contains("names no topic");
         var twice = delete(image, named("a"), named("a"));
         assertThat(twice.responses()).hasSize(1);
-        assertThat(twice.responses().getFirst().errorMessage()).isEqualTo("Duplicate topic name.");
+        assertThat(twice.responses().getFirst().errorMessage()).isEqualTo("The request names this topic twice. Name it once.");
         var twoWays = delete(image, named(null).setTopicId(a), named("a"));
         assertThat(error(twoWays, 0)).isEqualTo(Errors.NONE);
-        assertThat(twoWays.responses().get(1).errorMessage()).contains("maps to an ID that was already supplied");
+        assertThat(twoWays.responses().get(1).errorMessage()).contains("by name and by id");
     }
 
     @Test
@@ -387,17 +387,17 @@ class TopicOperationsTest {
     void partitionsThatCannotBeAddedAreSaidWhy() {
         MetadataImage image = create(TestImages.withBrokers(3), topic("t", 2, 2));
         assertGrowError(image, count("x", 5), Errors.UNKNOWN_TOPIC_OR_PARTITION, "");
-        assertGrowError(image, count("t", 2), Errors.INVALID_PARTITIONS, "already has 2 partition(s)");
-        assertGrowError(image, count("t", 1), Errors.INVALID_PARTITIONS, "would not be an increase");
+        assertGrowError(image, count("t", 2), Errors.INVALID_PARTITIONS, "is 2 already");
+        assertGrowError(image, count("t", 1), Errors.INVALID_PARTITIONS, "cannot shrink from 2 to 1");
         assertGrowError(
                 image,
                 count("t", 4).setAssignments(List.of(new CreatePartitionsAssignment().setBrokerIds(List.of(2, 1)))),
                 Errors.INVALID_REPLICA_ASSIGNMENT,
-                "only 1 assignment(s)");
+                "2, not 1");
         assertGrowError(
                 image,
                 count("t", 3).setAssignments(List.of(new CreatePartitionsAssignment().setBrokerIds(List.of(2)))),
                 Errors.INVALID_REPLICA_ASSIGNMENT,
-                "not consistent");
+                "differ in length");
     }
 }

@@ -29,7 +29,7 @@ public final class HostPattern {
     /// Why the pattern cannot be the host of an ACL; empty if it can.
     public static String reasonAgainst(String pattern) {
         if (pattern.isEmpty()) {
-            return "Host pattern cannot be null or empty";
+            return "The ACL names no host. Give an address, a network, or * for all.";
         }
         int slash = pattern.indexOf(NETWORK);
         if (slash < 0) {
@@ -37,10 +37,10 @@ public final class HostPattern {
         }
         byte @Nullable [] network = bytes(pattern.substring(0, slash));
         if (network == null) {
-            return "Invalid CIDR notation '" + pattern + "': what is before the slash is no address";
+            return "'" + pattern + "' is no network: what is before the slash is no address";
         }
         return prefixLength(pattern.substring(slash + 1), network.length) < 0
-                ? "Invalid CIDR notation '" + pattern + "': after the slash comes a number from 0 to "
+                ? "'" + pattern + "' is no network: after the slash comes a number from 0 to "
                         + network.length * Byte.SIZE
                 : "";
     }

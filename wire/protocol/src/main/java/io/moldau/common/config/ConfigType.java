@@ -172,7 +172,7 @@ public final class ConfigType<T> {
         try {
             value = parser.apply(kind == Kind.PASSWORD ? text : text.strip());
         } catch (NumberFormatException e) {
-            throw ConfigException.invalid(key, text, "Not a number of type " + kind);
+            throw ConfigException.invalid(key, text, "it must be a number that fits the type " + kind);
         } catch (IllegalArgumentException e) {
             throw ConfigException.invalid(key, text, Objects.requireNonNullElse(e.getMessage(), "not valid"));
         }
@@ -184,18 +184,18 @@ public final class ConfigType<T> {
     }
 
     private static String atLeast(Object min) {
-        return "Value must be at least " + min;
+        return "it must be at least " + min;
     }
 
     private static String atMost(Object max) {
-        return "Value must be no more than " + max;
+        return "it must be at most " + max;
     }
 
     private static Boolean parseBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException("Expected value to be either true or false");
+            default -> throw new IllegalArgumentException("it must be true or false");
         };
     }
 

@@ -40,8 +40,7 @@ public record TaskOffsets(SortedMap<TaskId, Long> offsets, SortedMap<TaskId, Lon
             if (byTask.put(new TaskId(task.subtopologyId(), task.partition()), task.offset()) != null) {
                 throw new ApiException(
                         Errors.INVALID_REQUEST,
-                        "Task offsets contain a duplicate entry for subtopology " + task.subtopologyId()
-                                + " and partition " + task.partition() + ".");
+                        "The heartbeat has two offsets for task " + task.partition() + " of subtopology " + task.subtopologyId() + ". Send one.");
             }
         }
         return byTask;
