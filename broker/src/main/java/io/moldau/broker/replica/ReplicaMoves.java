@@ -147,7 +147,9 @@ public final class ReplicaMoves {
             case HostedPartition.None ignored -> {
                 logs.prefer(partition, target);
                 throw new ApiException(
-                        Errors.REPLICA_NOT_AVAILABLE,
+                        partitions.registration(partition) == null
+                                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                                : Errors.REPLICA_NOT_AVAILABLE,
                         "This broker has no replica of " + partition + "; if it gets one, it will be in " + target);
             }
         }

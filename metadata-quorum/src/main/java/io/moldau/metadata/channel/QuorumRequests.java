@@ -100,10 +100,13 @@ final class QuorumRequests {
                     .setTopicName(topic.topicName())
                     .setPartitions(partitions));
         }
+        boolean described = topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.errorCode() == Errors.NONE.code());
         return CompletableFuture.completedFuture(new DescribeQuorumResponseData()
                 .setErrorMessage(null)
                 .setTopics(topics)
-                .setNodes(withNodes ? nodes() : List.of()));
+                .setNodes(withNodes && described ? nodes() : List.of()));
     }
 
     private DescribeQuorumResponseData.PartitionData description(boolean withDirectories) {
@@ -218,8 +221,8 @@ final class QuorumRequests {
     /// Where a voter is reached is told by its registration; the list of voters in Raft's log keeps
     /// the first address.
     private CompletableFuture<Message> update(UpdateRaftVoterRequestData request, ControllerContext context) {
-        Function<ApiException, Message> refused = failure ->
-                new UpdateRaftVoterResponseData().setErrorCode(failure.error().code());
+        Function<ApiException, Message> refused =
+                failure -> withLeader().setErrorCode(failure.error().code());
         ApiException wrong = wrongCluster(request.clusterId());
         QuorumState state = quorum.state();
         if (wrong == null && request.currentLeaderEpoch() >= 0 && request.currentLeaderEpoch() != state.epoch()) {
@@ -247,8 +250,21 @@ final class QuorumRequests {
                 controller
                         .controllerMoved(context, request.voterId(), listeners)
                         .thenAccept(moved -> {}),
-                new UpdateRaftVoterResponseData(),
+                withLeader(),
                 refused);
+    }
+
+    private UpdateRaftVoterResponseData withLeader() {
+        QuorumState state = quorum.state();
+        var leader = new UpdateRaftVoterResponseData.CurrentLeader()
+                .setLeaderId(state.leaderId())
+                .setLeaderEpoch(state.epoch());
+        nodes().stream()
+                .filter(node -> node.nodeId() == state.leaderId())
+                .flatMap(node -> node.listeners().stream())
+                .findFirst()
+                .ifPresent(listener -> leader.setHost(listener.host()).setPort(listener.port()));
+        return new UpdateRaftVoterResponseData().setCurrentLeader(leader);
     }
 
     private @Nullable ApiException wrongCluster(@Nullable String theirs) {

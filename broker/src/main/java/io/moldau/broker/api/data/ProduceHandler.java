@@ -60,6 +60,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     static final Set<String> INTERNAL_TOPICS =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
+    /// By the start of the log a producer tells whether retention has removed its earlier records.
+    private static final Set<Errors> TOLD_WITH_LOG_START = Set.of(
+            Errors.UNKNOWN_PRODUCER_ID,
+            Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+            Errors.INVALID_PRODUCER_EPOCH,
+            Errors.INVALID_TIMESTAMP,
+            Errors.INVALID_RECORD);
+
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private final PartitionRegistry partitions;
@@ -298,6 +306,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                                         .setBatchIndexErrorMessage(record.message()));
                     }
                     fail(answer, it.error(), it.message());
+                    if (TOLD_WITH_LOG_START.contains(it.error())) {
+                        answer.setLogStartOffset(partition.logStartOffset());
+                    }
                     decided();
                 }
             }

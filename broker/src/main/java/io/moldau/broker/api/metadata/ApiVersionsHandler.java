@@ -70,6 +70,10 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
                                 .matches())) {
             return new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code());
         }
+        if ((request.clusterId() == null) != (request.nodeId() == -1)) {
+            // A client names both or neither.
+            return new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code());
+        }
         MetadataImage image = cache.image();
         if (version >= 5 && meansAnother(request, image)) {
             return new ApiVersionsResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code());

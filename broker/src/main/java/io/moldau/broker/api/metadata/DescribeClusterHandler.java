@@ -65,8 +65,10 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
         byte asked = context.apiVersion() >= 1 ? request.endpointType() : BROKERS;
         if (asked != wanted) {
             boolean known = asked == BROKERS || asked == CONTROLLERS;
+            // Version 0 is older than the errors of KIP-919.
+            Errors mismatch = context.apiVersion() == 0 ? Errors.INVALID_REQUEST : Errors.MISMATCHED_ENDPOINT_TYPE;
             context.respond(new DescribeClusterResponseData()
-                    .setErrorCode((known ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE).code())
+                    .setErrorCode((known ? mismatch : Errors.UNSUPPORTED_ENDPOINT_TYPE).code())
                     .setErrorMessage(
                             known
                                     ? "This listener is " + (onController ? "the controllers'" : "the brokers'")

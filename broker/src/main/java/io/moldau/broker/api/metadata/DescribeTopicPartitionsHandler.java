@@ -77,6 +77,11 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
         if (cursor != null) {
             firstTopic = cursor.topicName();
             firstPartition = cursor.partitionIndex();
+            if (!all && !names.contains(firstTopic)) {
+                throw new ApiException(
+                        Errors.INVALID_REQUEST,
+                        "The cursor is at topic '" + firstTopic + "': name it among the topics too.");
+            }
             if (firstPartition < 0) {
                 throw new ApiException(
                         Errors.INVALID_REQUEST,
@@ -94,7 +99,7 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler<Desc
             int from = name.equals(firstTopic) ? firstPartition : 0;
             TopicImage topic = view.image().topics().topic(name);
             if (topic == null) {
-                topics.add(unknown(name));
+                topics.add(unknown(name).setTopicAuthorizedOperations(AuthorizedOperations.ofTopic(rights, name)));
                 continue;
             }
             if (left == 0) {

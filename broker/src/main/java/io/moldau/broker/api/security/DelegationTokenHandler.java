@@ -11,6 +11,8 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.wire.message.CreateDelegationTokenRequestData;
 import io.moldau.wire.message.CreateDelegationTokenResponseData;
+import io.moldau.wire.message.ExpireDelegationTokenResponseData;
+import io.moldau.wire.message.RenewDelegationTokenResponseData;
 import io.moldau.wire.protocol.Message;
 import java.util.Objects;
 
@@ -62,7 +64,13 @@ public final class DelegationTokenHandler<Q extends Message> implements RequestH
     @Override
     public Message errorResponse(RequestContext context, Q request, ApiException failure) {
         Message response = Objects.requireNonNull(RequestHandler.super.errorResponse(context, request, failure));
-        if (response instanceof CreateDelegationTokenResponseData refused
+        // As in Kafka, whose controller leaves the field at 0 in its own refusals.
+        long noExpiry = failure.error() == Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED ? -1 : 0;
+        if (response instanceof RenewDelegationTokenResponseData refused) {
+            refused.setExpiryTimestampMs(noExpiry);
+        } else if (response instanceof ExpireDelegationTokenResponseData refused) {
+            refused.setExpiryTimestampMs(noExpiry);
+        } else if (response instanceof CreateDelegationTokenResponseData refused
                 && request instanceof CreateDelegationTokenRequestData create) {
             String owner = owner(context, create);
             String requester = context.principal();

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.transaction;
 
+import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
@@ -17,7 +18,7 @@ import io.moldau.wire.message.DescribeProducersResponseData.ProducerState;
 import io.moldau.wire.message.DescribeProducersResponseData.TopicResponse;
 import java.util.concurrent.Executor;
 
-/// DescribeProducers, version 0: what the leaders of partitions remember of idempotent and transactional producers, to
+/// DescribeProducers, version 0: what leaders and followers remember of idempotent and transactional producers, to
 /// find transactions that nobody ends (KIP-664).
 ///
 /// The first look at a log opens its files, so threads that may wait for the disk do it.
@@ -59,10 +60,11 @@ public final class DescribeProducersHandler implements RequestHandler<DescribePr
     private PartitionResponse describe(TopicPartition id) {
         var response = new PartitionResponse().setPartitionIndex(id.partition());
         try {
-            var partition = partitions.online(id);
-            if (!partition.isLeader()) {
-                throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead " + id);
+            if (!TopicNames.isValid(id.topic())) {
+                throw new ApiException(Errors.INVALID_TOPIC_EXCEPTION, "no topic can be named '" + id.topic() + "'");
             }
+            var partition = partitions.online(id);
+
             for (var producer : partition.log().activeProducers()) {
                 response.activeProducers().add(state(producer));
             }

@@ -86,9 +86,21 @@ class ApiVersionsHandlerTest {
         ApiVersionsRequestData right =
                 client("a", "1").setClusterId(TestMetadata.CLUSTER.toString()).setNodeId(1);
         assertThat(ask(5, right).errorCode()).isZero();
-        assertThat(ask(5, client("a", "1").setClusterId("AAAAAAAAAAAAAAAAAAAAAQ"))
+        assertThat(ask(
+                                5,
+                                client("a", "1")
+                                        .setClusterId("AAAAAAAAAAAAAAAAAAAAAQ")
+                                        .setNodeId(1))
                         .errorCode())
                 .isEqualTo(Errors.REBOOTSTRAP_REQUIRED.code());
-        assertThat(ask(5, client("a", "1").setNodeId(2)).errorCode()).isEqualTo(Errors.REBOOTSTRAP_REQUIRED.code());
+        assertThat(ask(5, right.setNodeId(2)).errorCode()).isEqualTo(Errors.REBOOTSTRAP_REQUIRED.code());
+    }
+
+    @Test
+    void clusterAndNodeAreNamedTogether() {
+        assertThat(ask(5, client("a", "1").setNodeId(1)).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+        assertThat(ask(5, client("a", "1").setClusterId(TestMetadata.CLUSTER.toString()))
+                        .errorCode())
+                .isEqualTo(Errors.INVALID_REQUEST.code());
     }
 }

@@ -55,10 +55,7 @@ public final class ElectLeaders {
                         partitionResults.add(result(partition, error));
                     }
                 }
-                if (!partitionResults.isEmpty()) {
-                    results.add(
-                            new ReplicaElectionResult().setTopic(topic.name()).setPartitionResult(partitionResults));
-                }
+                results.add(new ReplicaElectionResult().setTopic(topic.name()).setPartitionResult(partitionResults));
             }
         } else {
             for (TopicPartitions topic : wanted) {
