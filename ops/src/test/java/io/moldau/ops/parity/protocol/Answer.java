@@ -1,9 +1,9 @@
 package io.moldau.ops.parity.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// A decoded response.
 record Answer(JsonNode json) {
@@ -29,7 +29,7 @@ record Answer(JsonNode json) {
     }
 
     Set<String> errors() {
-        var errors = new HashSet<String>();
+        var errors = new TreeSet<String>();
         collectErrors(json, errors);
         errors.remove("NONE");
         return errors;

@@ -8,6 +8,8 @@ import static org.apache.kafka.common.protocol.ApiKeys.CONTROLLER_REGISTRATION;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLUSTER;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
 import static org.apache.kafka.common.protocol.ApiKeys.REMOVE_RAFT_VOTER;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_DESCRIBE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.STREAMS_GROUP_DESCRIBE;
 import static org.apache.kafka.common.protocol.ApiKeys.STREAMS_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.UNREGISTER_BROKER;
@@ -36,8 +38,10 @@ final class ClusterStories {
         if (round.version(API_VERSIONS) >= 5) {
             round.alias("cluster", round.prepare(DESCRIBE_CLUSTER, "{}").get("clusterId"));
             hello(round, "right node", "clusterId: '$cluster', nodeId: $node");
-            hello(round, "wrong node", "clusterId: '$cluster', nodeId: 9");
-            hello(round, "wrong cluster", "clusterId: '$unknownId', nodeId: $node");
+            round.request(API_VERSIONS, Scene.with(HELLO, "clusterId: '$cluster', nodeId: 9"))
+                    .observeErrors("wrong node");
+            round.request(API_VERSIONS, Scene.with(HELLO, "clusterId: '$unknownId', nodeId: $node"))
+                    .observeErrors("wrong cluster");
             hello(round, "cluster without node", "clusterId: '$cluster'");
             hello(round, "node without cluster", "nodeId: $node");
         }
@@ -106,23 +110,35 @@ final class ClusterStories {
                     Scene.with(update("transaction.version", 1, SAFE_DOWNGRADE), "validateOnly: true"));
         }
         levels(round, "unchanged");
+        if (round.version(UPDATE_FEATURES) == 0) {
+            round.request(UPDATE_FEATURES, update("transaction.version", 1, SAFE_DOWNGRADE))
+                    .observeErrors("downgrade");
+            round.observe(UPDATE_FEATURES, "upgrade", update("transaction.version", 2, UPGRADE));
+        } else {
+            downAndUp(round);
+        }
+    }
+
+    private static void downAndUp(Round round) {
         round.observe(UPDATE_FEATURES, "downgrade", update("transaction.version", 1, SAFE_DOWNGRADE));
         round.observe(UPDATE_FEATURES, "higher as a downgrade", update("transaction.version", 2, SAFE_DOWNGRADE));
-        List<String> switches = List.of("group.version", "streams.version");
+        List<String> switches =
+                List.of("group.version", "streams.version", "share.version", "eligible.leader.replicas.version");
         switches.forEach(
                 feature -> round.observe(UPDATE_FEATURES, "disable " + feature, update(feature, 0, SAFE_DOWNGRADE)));
         levels(round, "downgraded");
-        for (ApiKeys api : List.of(CONSUMER_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT)) {
+        for (ApiKeys api : List.of(CONSUMER_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT, SHARE_GROUP_HEARTBEAT)) {
             round.request(api, "{groupId: '$name', memberId: 'one', memberEpoch: 1}")
                     .at(1)
                     .once()
                     .observe("disabled");
         }
-        for (ApiKeys api : List.of(CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE)) {
+        for (ApiKeys api : List.of(CONSUMER_GROUP_DESCRIBE, STREAMS_GROUP_DESCRIBE, SHARE_GROUP_DESCRIBE)) {
             round.request(api, GroupStories.DESCRIBE).at(1).once().observe("disabled");
         }
         round.observe(UPDATE_FEATURES, "upgrade", update("transaction.version", 2, UPGRADE));
         switches.forEach(feature -> round.observe(UPDATE_FEATURES, "enable " + feature, update(feature, 1, UPGRADE)));
+        round.observe(UPDATE_FEATURES, "second step", update("share.version", 2, UPGRADE));
         levels(round, "upgraded");
     }
 

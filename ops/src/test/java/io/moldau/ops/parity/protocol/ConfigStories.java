@@ -31,12 +31,13 @@ final class ConfigStories {
         Scene.topic(round);
         for (ApiKeys api : List.of(INCREMENTAL_ALTER_CONFIGS, ALTER_CONFIGS)) {
             String change = Scene.setting(TOPIC, "$name", "retention.bytes", "12345678");
+            round.request(api, change.replace("'12345678'", "null")).observeErrors("null value");
             round.observe(api, "topic", change);
             round.observe(api, "validate only", Scene.with(change.replace("12345678", "1"), "validateOnly: true"));
             round.observe(api, "unknown topic", Scene.unknown(change));
             round.observe(api, "unknown key", Scene.setting(TOPIC, "$name", "unknown", "1"));
             round.observe(api, "invalid value", Scene.setting(TOPIC, "$name", "retention.ms", "soon"));
-            round.observe(api, "null value", change.replace("'12345678'", "null"));
+
             round.observe(api, "unknown type", Scene.setting(99, "$name", "retention.ms", "1"));
         }
         round.observe(
@@ -59,10 +60,11 @@ final class ConfigStories {
     static void brokers(Round round) {
         String change = Scene.setting(BROKER, "", "log.cleaner.backoff.ms", "16000");
         round.observe(INCREMENTAL_ALTER_CONFIGS, "all brokers", change);
-        round.observe(
-                INCREMENTAL_ALTER_CONFIGS,
-                "read-only",
-                Scene.with(Scene.setting(BROKER, "1", "auto.create.topics.enable", "true"), "validateOnly: true"));
+        round.request(
+                        INCREMENTAL_ALTER_CONFIGS,
+                        Scene.with(
+                                Scene.setting(BROKER, "1", "auto.create.topics.enable", "true"), "validateOnly: true"))
+                .observeErrors("read-only");
         round.observe(
                 INCREMENTAL_ALTER_CONFIGS,
                 "broker by name",

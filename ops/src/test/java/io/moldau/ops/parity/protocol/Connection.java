@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -42,12 +43,12 @@ final class Connection implements AutoCloseable {
                             .correlationId())
                     .isEqualTo(correlationId);
             return messages.response(api, response);
-        } catch (EOFException closedByNode) {
+        } catch (EOFException | SocketException closedByNode) {
             close();
             return Messages.JSON.createObjectNode().put("errorCode", "DISCONNECTED");
-        } catch (IOException e) {
-            close();
-            throw new UncheckedIOException(api + " v" + version + " " + json, e);
+        } catch (IOException | RuntimeException e) {
+            // An error, so that no wait repeats the request and hides this.
+            throw new AssertionError("No readable answer to " + api + " v" + version + " " + json, e);
         }
     }
 

@@ -8,7 +8,9 @@ import static org.apache.kafka.common.protocol.ApiKeys.BEGIN_QUORUM_EPOCH;
 import static org.apache.kafka.common.protocol.ApiKeys.BROKER_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.BROKER_REGISTRATION;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_DELEGATION_TOKEN;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_CLUSTER;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_DELEGATION_TOKEN;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
 import static org.apache.kafka.common.protocol.ApiKeys.END_QUORUM_EPOCH;
 import static org.apache.kafka.common.protocol.ApiKeys.ENVELOPE;
 import static org.apache.kafka.common.protocol.ApiKeys.EXPIRE_DELEGATION_TOKEN;
@@ -84,6 +86,11 @@ final class Coverage {
     }
 
     private static boolean canSucceed(Listener listener, ApiKeys api, int version) {
+        // Version 0 can only ask for brokers; Kafka's controller advertises the other API without serving it.
+        if (listener == Listener.CONTROLLER
+                && ((api == DESCRIBE_CLUSTER && version == 0) || api == DESCRIBE_USER_SCRAM_CREDENTIALS)) {
+            return false;
+        }
         return version >= api.oldestVersion()
                 && !MEMBERSHIP.contains(api)
                 && !(listener == Listener.CONTROLLER && LOGINS.contains(api));

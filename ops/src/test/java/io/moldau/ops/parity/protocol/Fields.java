@@ -63,7 +63,7 @@ record Fields(Set<String> masked, UnaryOperator<String> aliases) {
 
     private void add(String path, String field, JsonNode value, Map<String, String> into) {
         if (masked.contains(field) || ALWAYS_MASKED.matcher(field).matches()) {
-            into.put(path, isSet(value) ? "set" : "unset");
+            into.put(path, isSet(field, value) ? "set" : "unset");
         } else if (value.isObject()) {
             of(value).forEach((inner, text) -> into.put(path + "." + inner, text));
         } else if (value.path(0).isObject()) {
@@ -91,9 +91,10 @@ record Fields(Set<String> masked, UnaryOperator<String> aliases) {
                 .orElse("");
     }
 
-    private static boolean isSet(JsonNode value) {
+    private static boolean isSet(String field, JsonNode value) {
+        String none = field.equals("sessionId") ? "0" : "-1";
         return value.isContainerNode()
                 ? !value.isEmpty()
-                : !Set.of("null", "", "-1").contains(value.asText());
+                : !Set.of("null", "", none).contains(value.asText());
     }
 }

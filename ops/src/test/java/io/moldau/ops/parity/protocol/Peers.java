@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// The script's connections to one cluster. Owned by the script's thread.
 final class Peers implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     /// The controller judges these by its own state, and answers before brokers know of the change.

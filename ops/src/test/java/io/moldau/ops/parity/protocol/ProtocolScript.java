@@ -68,13 +68,8 @@ public final class ProtocolScript implements Script {
                     Round round;
                     int number = 0;
                     do {
-                        round = new Round(peers, seen, coverage, listener, number++, "raw-%03d".formatted(rounds++));
-                        try {
-                            story.accept(round);
-                        } catch (RuntimeException | AssertionError e) {
-                            seen.add("FAILED " + rounds, e + " " + e.getCause());
-                            break;
-                        } // DEV
+                        round = new Round(peers, seen, coverage, listener, number++, "raw-n%03d".formatted(rounds++));
+                        story.accept(round);
                     } while (round.hasLowerVersions());
                 }
             }

@@ -56,6 +56,12 @@ final class RecordStories {
         round.observe(FETCH, "unknown partition", Scene.fetch("minBytes: 0", "partition: 9"));
         round.observe(FETCH, "future leader epoch", Scene.fetch("minBytes: 0", "currentLeaderEpoch: 7"));
         round.observe(FETCH, "diverged", Scene.fetch("minBytes: 0", "fetchOffset: 9, lastFetchedEpoch: 0"));
+        if (round.cluster().size() > 1) {
+            round.request(FETCH, all)
+                    .at(2)
+                    .until(it -> it.has("highWatermark", 5) || !it.isSuccess())
+                    .observe("at a follower");
+        }
         if (round.version(FETCH) >= 7) {
             sessions(round);
         }

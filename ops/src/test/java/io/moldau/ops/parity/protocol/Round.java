@@ -56,8 +56,7 @@ final class Round {
         set("node", peers.nodeAt(listener));
         alias("name", name);
         alias("unknownId", new Uuid(7, 7).toString());
-        alias("dir1", cluster().nodes().getFirst().directory(1).toString());
-        alias("dir2", cluster().nodes().getFirst().directory(2).toString());
+
         set("replicas", cluster().nodes().stream().map(NodePlan::id).toList());
     }
 
@@ -225,18 +224,28 @@ final class Round {
         /// Sends the request and notes each field of the answer.
         Answer observe(String occasion) {
             Answer answer = send();
+            String label = count(answer) + ", " + occasion + ": ";
+            new Fields(masked, Round.this::withAliases)
+                    .of(answer.json())
+                    .forEach((path, value) -> seen.add(label + path, path.endsWith("port") ? ownerOf(value) : value));
+            return answer;
+        }
+
+        /// For a request that only one side refuses, so that the other fields cannot be compared.
+        void observeErrors(String occasion) {
+            Answer answer = send();
+            seen.add(count(answer) + ", " + occasion + ": errors", answer.errors());
+        }
+
+        /// @return the API, version and listener, to name observations by
+        private String count(Answer answer) {
             int versionsLeft = isFixed ? -number : api.latestVersion(false) - number - api.oldestVersion();
             hasLowerVersions |= versionsLeft > 0;
             coverage.count(kind, api, version, answer.isSuccess());
             // An API with few versions is sent in its lowest again while others go on.
-            String label = kind.label(api, version)
+            return kind.label(api, version)
                     + (kind == listener ? "" : " after controller")
                     + (versionsLeft < 0 ? " round " + number : "");
-            new Fields(masked, Round.this::withAliases)
-                    .of(answer.json())
-                    .forEach((path, value) -> seen.add(
-                            label + ", " + occasion + ": " + path, path.endsWith("port") ? ownerOf(value) : value));
-            return answer;
         }
     }
 }

@@ -104,11 +104,14 @@ final class SecurityStories {
                   {name: '', mechanism: 1, iterations: 4096, $secret},
                   {name: 'twice', mechanism: 1, iterations: 4096, $secret},
                   {name: 'twice', mechanism: 1, iterations: 4096, $secret}]}""");
-        round.observe(DESCRIBE_USER_SCRAM_CREDENTIALS, "one", describe);
-        round.observe(DESCRIBE_USER_SCRAM_CREDENTIALS, "twice", "{users: [{name: '$name'}, {name: '$name'}]}");
+        round.request(DESCRIBE_USER_SCRAM_CREDENTIALS, describe).observeErrors("served");
+        round.request(DESCRIBE_USER_SCRAM_CREDENTIALS, describe).at(1).observe("one");
+        round.request(DESCRIBE_USER_SCRAM_CREDENTIALS, "{users: [{name: '$name'}, {name: '$name'}]}")
+                .at(1)
+                .observe("twice");
         round.observe(ALTER_USER_SCRAM_CREDENTIALS, "delete", delete);
         round.observe(ALTER_USER_SCRAM_CREDENTIALS, "deleted", delete);
-        round.observe(DESCRIBE_USER_SCRAM_CREDENTIALS, "deleted", describe);
+        round.request(DESCRIBE_USER_SCRAM_CREDENTIALS, describe).at(1).observe("deleted");
     }
 
     static void acls(Round round) {

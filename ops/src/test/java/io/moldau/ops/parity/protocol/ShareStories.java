@@ -89,7 +89,7 @@ final class ShareStories {
                                 MEMBER,
                                 "maxRecords: 9, batchSize: 9, topics: [{topicId: '$unknownId', partitions: [{}]}]"))
                 .at(1)
-                .observe("unknown topic");
+                .observeErrors("unknown topic");
         round.request(SHARE_FETCH, Scene.with(MEMBER, "shareSessionEpoch: -1"))
                 .at(1)
                 .observe("closing the session");

@@ -56,6 +56,7 @@ final class StreamsStories {
         round.observe(STREAMS_GROUP_DESCRIBE, "empty", GroupStories.DESCRIBE);
 
         round.talkToCoordinator(Scene.GROUP, "$name-unknown");
-        round.observe(STREAMS_GROUP_HEARTBEAT, "missing source", Scene.unknown(JOIN));
+        round.observe(STREAMS_GROUP_HEARTBEAT, "missing source", Scene.with(Scene.unknown(JOIN), "userEndpoint: null"));
+        round.request(STREAMS_GROUP_HEARTBEAT, Scene.unknown(JOIN)).observeErrors("endpoint without source");
     }
 }

@@ -134,19 +134,25 @@ final class TopicStories {
 
     static void logDirs(Round round) {
         Scene.topicWithRecords(round);
-        // The partition begins in either directory, so at least the second move is real.
-        for (int number : List.of(1, 2)) {
-            String path = round.cluster().nodes().getFirst().directory(number).toString();
-            round.observe(ALTER_REPLICA_LOG_DIRS, "to directory " + number, move(path));
-            round.request(DESCRIBE_LOG_DIRS, "{topics: [{topic: '$name', partitions: [0, 9]}]}")
-                    .until(answer -> isOnlyIn(path, answer))
-                    .masking("usableBytes")
-                    .observe("in directory " + number);
-        }
-        round.observe(ALTER_REPLICA_LOG_DIRS, "already there", move("$dir2"));
+        String describe = "{topics: [{topic: '$name', partitions: [0, 9]}]}";
+        List<String> paths = round.cluster().nodes().getFirst().logDirs().stream()
+                .map(Object::toString)
+                .toList();
+        List<String> route =
+                isOnlyIn(paths.getFirst(), round.prepare(DESCRIBE_LOG_DIRS, describe)) ? paths : paths.reversed();
+        round.alias("from", route.getFirst());
+        round.alias("to", route.getLast());
+        round.mask("usableBytes", "totalBytes");
+        round.observe(DESCRIBE_LOG_DIRS, "before a move", describe);
+        round.observe(ALTER_REPLICA_LOG_DIRS, "already there", move("$from"));
+        round.observe(ALTER_REPLICA_LOG_DIRS, "move", move("$to"));
+        round.request(DESCRIBE_LOG_DIRS, describe)
+                .until(answer -> answer.isSuccess() && isOnlyIn(route.getLast(), answer))
+                .send();
+        round.observe(DESCRIBE_LOG_DIRS, "moved", describe);
         round.observe(ALTER_REPLICA_LOG_DIRS, "unknown directory", move("/unknown"));
-        round.observe(ALTER_REPLICA_LOG_DIRS, "unknown topic", Scene.unknown(move("$dir1")));
-        round.request(DESCRIBE_LOG_DIRS, "{topics: []}").masking("usableBytes").observe("no topics");
+        round.observe(ALTER_REPLICA_LOG_DIRS, "unknown topic", Scene.unknown(move("$to")));
+        round.observe(DESCRIBE_LOG_DIRS, "no topics", "{topics: []}");
     }
 
     private static boolean isOnlyIn(String path, Answer answer) {

@@ -106,6 +106,7 @@ final class TransactionStories {
                 .until(it -> it.has("lastStableOffset", 2))
                 .observe("aborted");
         round.request(DESCRIBE_PRODUCERS, PRODUCERS).at(1).observe("aborted");
+        round.request(DESCRIBE_PRODUCERS, PRODUCERS).at(round.cluster().size()).observe("at the last replica");
         round.request(DESCRIBE_PRODUCERS, """
                 {topics: [{name: '$name', partitionIndexes: [9]}, {name: 'unknown', partitionIndexes: [0]},
                   {name: 'a/b', partitionIndexes: [0]}]}""").at(1).observe("mistakes");
