@@ -88,7 +88,8 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private static @Nullable ApiError topic(String topic, Map<String, String> overrides) {
         if (topic.isEmpty()) {
-            return new ApiError(Errors.INVALID_REQUEST, "Name the topic: defaults for all topics are settings of the brokers.");
+            return new ApiError(
+                    Errors.INVALID_REQUEST, "Name the topic: defaults for all topics are settings of the brokers.");
         }
         ApiError error = check("topic", TopicConfigKeys.SCHEMA, TopicConfigKeys.ALL, overrides);
         if (error != null) {
@@ -142,7 +143,8 @@ public final class KnownConfigValidator implements ConfigValidator {
         if (!perListener.isEmpty()) {
             return new ApiError(
                     Errors.INVALID_REQUEST,
-                    "A running node changes " + perListener + " for one listener at a time. Write listener.name.NAME.KEY.");
+                    "A running node changes " + perListener
+                            + " for one listener at a time. Write listener.name.NAME.KEY.");
         }
         if (!perBroker.isEmpty()) {
             return new ApiError(
@@ -154,7 +156,8 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private @Nullable ApiError group(String group, Map<String, String> overrides) {
         if (group.isEmpty()) {
-            return new ApiError(Errors.INVALID_REQUEST, "Name the group: defaults for all groups are settings of the brokers.");
+            return new ApiError(
+                    Errors.INVALID_REQUEST, "Name the group: defaults for all groups are settings of the brokers.");
         }
         ApiError error = check("group", GroupConfigKeys.SCHEMA, GroupConfigKeys.ALL, overrides);
         if (error != null) {

@@ -61,7 +61,9 @@ public final class BearerMechanism implements SaslMechanism {
             }
             Matcher first = FIRST.matcher(new String(message, StandardCharsets.UTF_8));
             if (!first.matches()) {
-                return new Refusal("Authentication failed: the first message must have auth=Bearer and a token (RFC 7628).", "no bearer token in the first message");
+                return new Refusal(
+                        "Authentication failed: the first message must have auth=Bearer and a token (RFC 7628).",
+                        "no bearer token in the first message");
             }
             String actsAs = first.group(1);
             String token = first.group(2);
@@ -87,7 +89,8 @@ public final class BearerMechanism implements SaslMechanism {
                 Token token = check.check(
                         text, known == null ? List.of() : known.named(TokenCheck.keyId(text)), time.milliseconds());
                 if (actsAs != null && !actsAs.isEmpty() && !actsAs.equals(token.subject())) {
-                    String reason = "Authentication failed: a token lets in its subject only. Leave the" + " authorization id empty.";
+                    String reason = "Authentication failed: a token lets in its subject only. Leave the"
+                            + " authorization id empty.";
                     return new Refusal(reason, reason);
                 }
                 return new Success(

@@ -196,7 +196,8 @@ public final class LoginState {
     public @Nullable String reasonAgainstExchange() {
         return otherMechanism == null
                 ? null
-                : "This connection logged in by " + mechanism + " and cannot go on by " + otherMechanism + ". Open a new one.";
+                : "This connection logged in by " + mechanism + " and cannot go on by " + otherMechanism
+                        + ". Open a new one.";
     }
 
     /// The mechanism is satisfied.
@@ -216,7 +217,6 @@ public final class LoginState {
         phase = Phase.OPEN;
         return null;
     }
-
 
     /// How long the session may last from now on, -1 for ever.
     private static long sessionMs(Identity who, long maxSessionMs, long nowMs) {

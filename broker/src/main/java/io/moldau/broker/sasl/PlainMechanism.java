@@ -52,7 +52,8 @@ public final class PlainMechanism implements SaslMechanism {
     private Step judge(byte[] message) {
         String[] tokens = new String(message, StandardCharsets.UTF_8).split("\0", -1);
         if (tokens.length != 3) {
-            return refusal("Authentication failed: PLAIN takes authorization id, user and password, with a" + " NUL between them.");
+            return refusal("Authentication failed: PLAIN takes authorization id, user and password, with a"
+                    + " NUL between them.");
         }
         String actsAs = tokens[0];
         String user = tokens[1];

@@ -65,8 +65,7 @@ final class ScramServer implements SaslExchange {
 
     private Step begin(ClientFirst message) {
         if (!message.actsAs().isEmpty() && !message.actsAs().equals(message.user())) {
-            String reason =
-                    "Authentication failed: nobody may act as another user. Leave the authorization id empty.";
+            String reason = "Authentication failed: nobody may act as another user. Leave the authorization id empty.";
             return new Refusal(reason, reason);
         }
         first = message;

@@ -48,8 +48,7 @@ class KnownConfigValidatorTest {
         var one = ConfigResource.broker(1);
         assertFine(all, "log.retention.ms", "1000");
         assertFine(one, "log.retention.ms", "1000");
-        assertRefused(
-                one, "log.dirs", "/x", Errors.INVALID_REQUEST, "A running node cannot change [log.dirs]");
+        assertRefused(one, "log.dirs", "/x", Errors.INVALID_REQUEST, "A running node cannot change [log.dirs]");
         assertRefused(all, "log.retention.ms", "x", Errors.INVALID_REQUEST, "must be a number");
         String keys = "listener.name.ssl.ssl.keystore.location";
         assertFine(one, keys, "/x");

@@ -92,7 +92,8 @@ class NodeConfigTest {
 
     @Test
     void aValueThatIsNotAllowedIsRefusedWithKeyAndReason() {
-        assertRefused("Invalid value many for configuration num.partitions: it must be a number", "num.partitions", "many");
+        assertRefused(
+                "Invalid value many for configuration num.partitions: it must be a number", "num.partitions", "many");
         assertRefused("it must be at least 1", "num.partitions", "0");
         assertRefused("each entry must be one of broker, controller", "process.roles", "brokers");
         assertRefused("log.retention.hours", "log.retention.hours", "0");

@@ -68,13 +68,16 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
                     brokers.isEmpty()
-                            ? "No broker can take a replica: none is registered with a log directory that is" + " not cordoned."
+                            ? "No broker can take a replica: none is registered with a log directory that is"
+                                    + " not cordoned."
                             : "No broker can take a replica: each is fenced or has only cordoned log directories.");
         }
         if (replicationFactor > brokers.size()) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "A replication factor of " + replicationFactor + " needs as many brokers, but only " + brokers.size() + " can take replicas. Lower it, add brokers, or free cordoned log directories.");
+                    "A replication factor of " + replicationFactor + " needs as many brokers, but only "
+                            + brokers.size()
+                            + " can take replicas. Lower it, add brokers, or free cordoned log directories.");
         }
         List<Rack> racks = racks(brokers, random);
         int start = random.nextInt(racks.size());

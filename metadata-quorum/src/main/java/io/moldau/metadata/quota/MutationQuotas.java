@@ -73,7 +73,10 @@ public final class MutationQuotas {
                 long waitMs = bucket.waitMs(rate, burst, nowNanos);
                 if (waitMs > 0) {
                     throttleMs = waitMs;
-                    throw new ApiException(Errors.THROTTLING_QUOTA_EXCEEDED, "Partitions are created or deleted faster than controller_mutation_rate allows." + " Try again later.");
+                    throw new ApiException(
+                            Errors.THROTTLING_QUOTA_EXCEEDED,
+                            "Partitions are created or deleted faster than controller_mutation_rate allows."
+                                    + " Try again later.");
                 }
                 bucket.take(partitions, rate, burst, nowNanos);
             } else {

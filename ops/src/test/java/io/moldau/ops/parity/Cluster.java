@@ -40,7 +40,8 @@ public final class Cluster implements AutoCloseable {
                 .with("inter.broker.listener.name", "PLAINTEXT")
                 .with("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,PEER:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")
                 .with("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")
-                .with("listener.name.peer.plain.sasl.jaas.config",
+                .with(
+                        "listener.name.peer.plain.sasl.jaas.config",
                         MODULES + "plain.PlainLoginModule required user_" + USER + "=\"" + PASSWORD + "\";")
                 .with("listener.name.peer.scram-sha-256.sasl.jaas.config", MODULES + "scram.ScramLoginModule required;")
                 .with("delegation.token.secret.key", "the-secret-of-the-parity-gate")
@@ -76,7 +77,9 @@ public final class Cluster implements AutoCloseable {
 
     /// The SASL_PLAINTEXT listeners, which offer PLAIN and SCRAM-SHA-256.
     public String saslBootstrap() {
-        return nodes().stream().map(node -> node.address() + ":" + node.peerPort()).collect(Collectors.joining(","));
+        return nodes().stream()
+                .map(node -> node.address() + ":" + node.peerPort())
+                .collect(Collectors.joining(","));
     }
 
     public String controllerBootstrap() {

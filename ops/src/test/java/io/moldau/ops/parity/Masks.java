@@ -14,8 +14,8 @@ final class Masks {
     private static final Pattern KAFKA_ID = Pattern.compile("(?<![\\w-])(?!A{20})[\\w-]{21}[AQgw](?![\\w-])");
 
     /// Milliseconds since 1970 from the year 2023 on, or a date with a time. Earlier numbers are a script's own.
-    private static final Pattern TIME = Pattern.compile(
-            "\\b(1[7-9]|2\\d)\\d{11}\\b|\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(:\\d\\d([.,]\\d+)?)?");
+    private static final Pattern TIME =
+            Pattern.compile("\\b(1[7-9]|2\\d)\\d{11}\\b|\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(:\\d\\d([.,]\\d+)?)?");
 
     private final Map<String, String> places;
 

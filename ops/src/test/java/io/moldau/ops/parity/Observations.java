@@ -35,7 +35,8 @@ public final class Observations {
         var names = new LinkedHashSet<>(reference.keySet());
         names.addAll(moldau.keySet());
         return names.stream()
-                .map(name -> new Difference(name, reference.getOrDefault(name, ABSENT), moldau.getOrDefault(name, ABSENT)))
+                .map(name ->
+                        new Difference(name, reference.getOrDefault(name, ABSENT), moldau.getOrDefault(name, ABSENT)))
                 .filter(pair -> !pair.reference().equals(pair.moldau()))
                 .toList();
     }

@@ -80,7 +80,8 @@ class ParityGateIT {
             assertThat(reference.get()).as("observations").isNotEmpty();
             List<String> failures = verdict.failures();
             assertThat(failures)
-                    .withFailMessage(() -> "See " + LIST + " (observation, Kafka, Moldau):\n" + String.join("\n", failures))
+                    .withFailMessage(
+                            () -> "See " + LIST + " (observation, Kafka, Moldau):\n" + String.join("\n", failures))
                     .isEmpty();
         }
     }
@@ -95,8 +96,11 @@ class ParityGateIT {
             throw new AssertionError(script.name() + " failed on " + subject + ":\n" + cluster.lastWords(), e);
         } finally {
             Files.write(
-                    Files.createDirectories(TRANSCRIPTS).resolve(script.name() + "-" + cluster.size() + "-" + subject + ".txt"),
-                    seen.values().entrySet().stream().map(it -> it.getKey() + "\t" + it.getValue()).toList());
+                    Files.createDirectories(TRANSCRIPTS)
+                            .resolve(script.name() + "-" + cluster.size() + "-" + subject + ".txt"),
+                    seen.values().entrySet().stream()
+                            .map(it -> it.getKey() + "\t" + it.getValue())
+                            .toList());
         }
     }
 }

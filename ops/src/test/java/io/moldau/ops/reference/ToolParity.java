@@ -96,7 +96,7 @@ final class ToolParity {
                 }
             }
         }
-assertThat(differences).isEmpty();
+        assertThat(differences).isEmpty();
     }
 
     static List<String> run(List<Command> commands, String bootstrap, Path folder) throws Exception {

@@ -76,10 +76,13 @@ public final class AlterClientQuotasHandler implements RequestHandler<AlterClien
                     .filter(host -> !isKnown(host))
                     .findFirst()
                     .ifPresentOrElse(
-                            host -> refused.add(AlterClientQuotas.failure(
-                                    entry,
-                                    new ApiException(
-                                            Errors.INVALID_REQUEST, host + " is no address, and no name that this broker can look up. Give the clients' IP address."))),
+                            host -> refused.add(
+                                    AlterClientQuotas.failure(
+                                            entry,
+                                            new ApiException(
+                                                    Errors.INVALID_REQUEST,
+                                                    host
+                                                            + " is no address, and no name that this broker can look up. Give the clients' IP address."))),
                             () -> left.add(entry));
         }
         request.setEntries(left);

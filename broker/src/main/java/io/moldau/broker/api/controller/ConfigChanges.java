@@ -44,8 +44,8 @@ final class ConfigChanges {
             Resource resource = resources.get(i);
             Integer twin = seen.putIfAbsent(List.of(resource.type(), resource.name()), i);
             if (twin != null) {
-                ApiError twice =
-                        new ApiError(Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
+                ApiError twice = new ApiError(
+                        Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
                 refused.put(twin, twice);
                 refused.put(i, twice);
                 continue;
@@ -100,7 +100,8 @@ final class ConfigChanges {
         }
         if (!withoutValue.isEmpty()) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "These keys come without a value; give one, or delete the key: " + String.join(", ", withoutValue));
+                    Errors.INVALID_REQUEST,
+                    "These keys come without a value; give one, or delete the key: " + String.join(", ", withoutValue));
         }
     }
 

@@ -40,7 +40,9 @@ public final class CreateAclsHandler implements RequestHandler<CreateAclsRequest
     public void handle(RequestContext context, CreateAclsRequestData request) {
         context.rights().demandCluster(AclOperation.ALTER);
         if (!hasAuthorizer) {
-            throw new ApiException(Errors.SECURITY_DISABLED, "This cluster checks no ACLs, so it takes none. Set authorizer.class.name on every node.");
+            throw new ApiException(
+                    Errors.SECURITY_DISABLED,
+                    "This cluster checks no ACLs, so it takes none. Set authorizer.class.name on every node.");
         }
         forwarder.forward(
                 context,

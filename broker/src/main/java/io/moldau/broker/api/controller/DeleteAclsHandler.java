@@ -37,7 +37,9 @@ public final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequest
     public void handle(RequestContext context, DeleteAclsRequestData request) {
         context.rights().demandCluster(AclOperation.ALTER);
         if (!hasAuthorizer) {
-            throw new ApiException(Errors.SECURITY_DISABLED, "This cluster checks no ACLs, so it deletes none. Set authorizer.class.name on every node.");
+            throw new ApiException(
+                    Errors.SECURITY_DISABLED,
+                    "This cluster checks no ACLs, so it deletes none. Set authorizer.class.name on every node.");
         }
         forwarder.forward(
                 context,

@@ -41,7 +41,9 @@ public final class DescribeAclsHandler implements RequestHandler<DescribeAclsReq
     public void handle(RequestContext context, DescribeAclsRequestData request) {
         context.rights().demandCluster(AclOperation.DESCRIBE);
         if (!hasAuthorizer) {
-            throw new ApiException(Errors.SECURITY_DISABLED, "This cluster checks no ACLs, so it lists none. Set authorizer.class.name on every node.");
+            throw new ApiException(
+                    Errors.SECURITY_DISABLED,
+                    "This cluster checks no ACLs, so it lists none. Set authorizer.class.name on every node.");
         }
         AclFilter filter = new AclFilter(
                 ResourceType.forCode(request.resourceTypeFilter()),

@@ -91,7 +91,8 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                 }
                 if (image.topics().topic(name) == null) {
                     throw new ApiException(
-                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + name + "'. Check the name, or create it.");
+                            Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                            "There is no topic '" + name + "'. Check the name, or create it.");
                 }
                 yield resolver.describeTopic(name, image.configs());
             }

@@ -56,14 +56,10 @@ public final class DescribeUserScramCredentialsHandler
                 List<CredentialInfo> infos = known.get(user);
                 if (twice.contains(user)) {
                     results.add(refused(
-                            user,
-                            Errors.DUPLICATE_RESOURCE,
-                            "Name each user once. The request repeats " + user));
+                            user, Errors.DUPLICATE_RESOURCE, "Name each user once. The request repeats " + user));
                 } else if (infos == null) {
-                    results.add(refused(
-                            user,
-                            Errors.RESOURCE_NOT_FOUND,
-                            "No SCRAM password is stored for user " + user));
+                    results.add(
+                            refused(user, Errors.RESOURCE_NOT_FOUND, "No SCRAM password is stored for user " + user));
                 } else {
                     results.add(result(user, infos));
                 }

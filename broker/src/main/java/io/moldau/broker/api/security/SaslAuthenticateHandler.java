@@ -52,12 +52,13 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
         SaslListener.Way way = listener == null || mechanism == null ? null : listener.way(mechanism);
         SaslExchange exchange = login.phase() == LoginState.Phase.EXCHANGE ? login.takeExchange() : null;
         if (way == null || mechanism == null || exchange == null) {
-            context.respond(new SaslAuthenticateResponseData()
-                    .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
-                    .setErrorMessage(
-                            listener == null
-                                    ? "This listener takes no SASL. Set the client's security.protocol=PLAINTEXT."
-                                    : "This connection is logged in already. Begin with SaslHandshake to log in again."));
+            context.respond(
+                    new SaslAuthenticateResponseData()
+                            .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
+                            .setErrorMessage(
+                                    listener == null
+                                            ? "This listener takes no SASL. Set the client's security.protocol=PLAINTEXT."
+                                            : "This connection is logged in already. Begin with SaslHandshake to log in again."));
             return;
         }
         var attempt = new Attempt(
@@ -162,7 +163,8 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
         LoginState login = attempt.login();
         String message = refusal.message();
         if (message == null) {
-            message = "Authentication failed: " + attempt.mechanism() + " does not accept these credentials" + (login.isAgain() ? " for a new session." : ".");
+            message = "Authentication failed: " + attempt.mechanism() + " does not accept these credentials"
+                    + (login.isAgain() ? " for a new session." : ".");
         }
         login.failed();
         sasl.metrics().refused(context.listenerName(), attempt.mechanism(), login.isAgain());

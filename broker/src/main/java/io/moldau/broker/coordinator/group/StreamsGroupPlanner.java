@@ -118,7 +118,11 @@ final class StreamsGroupPlanner {
             return said;
         }
         if (said != null && said.epoch() >= known.epoch() && !said.equals(known)) {
-            throw new ApiException(Errors.INVALID_REQUEST, "Group " + draft.groupId() + " runs another topology, and cannot change it. Use a new application.id, or" + " delete the group.");
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "Group " + draft.groupId()
+                            + " runs another topology, and cannot change it. Use a new application.id, or"
+                            + " delete the group.");
         }
         return known;
     }

@@ -63,8 +63,12 @@ final class StreamsGroups {
         int epoch = request.memberEpoch();
         require(!request.memberId().isBlank(), "The heartbeat has a blank MemberId. A member draws its own id.");
         require(!request.groupId().isBlank(), "The heartbeat names no group. Set application.id.");
-        require(request.instanceId() == null || !request.instanceId().isBlank(), "The heartbeat has a blank InstanceId. Give one, or send null.");
-        require(request.rackId() == null || !request.rackId().isBlank(), "The heartbeat has a blank RackId. Give one, or send null.");
+        require(
+                request.instanceId() == null || !request.instanceId().isBlank(),
+                "The heartbeat has a blank InstanceId. Give one, or send null.");
+        require(
+                request.rackId() == null || !request.rackId().isBlank(),
+                "The heartbeat has a blank RackId. Give one, or send null.");
         require(epoch >= CurrentAssignment.LEFT_STATIC, "There is no MemberEpoch " + epoch + ".");
         boolean saysNone =
                 request.activeTasks() == null && request.standbyTasks() == null && request.warmupTasks() == null;

@@ -59,7 +59,8 @@ public final class AlterConfigs {
                 if (!answered.add(named)) {
                     continue;
                 }
-                error = new ApiError(Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
+                error = new ApiError(
+                        Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
             } else {
                 try {
                     ConfigResource target = existing(image, named);
@@ -93,7 +94,8 @@ public final class AlterConfigs {
                 if (!answered.add(named)) {
                     continue;
                 }
-                error = new ApiError(Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
+                error = new ApiError(
+                        Errors.INVALID_REQUEST, "Name a resource at most once: put all its changes into one entry.");
             } else {
                 try {
                     ConfigResource target = existing(image, named);
@@ -147,14 +149,16 @@ public final class AlterConfigs {
                 }
                 if (image.topics().topic(resource.name()) == null) {
                     throw new ApiException(
-                            Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + resource.name() + "'. Check the name, or create it.");
+                            Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                            "There is no topic '" + resource.name() + "'. Check the name, or create it.");
                 }
             }
             case CLIENT_METRICS, GROUP -> {
                 if (resource.name().isEmpty()) {
                     throw new ApiException(
                             Errors.INVALID_REQUEST,
-                            "Name the " + (resource.type() == ConfigResource.Type.GROUP ? "group" : "subscription") + ": this kind of resource has no default.");
+                            "Name the " + (resource.type() == ConfigResource.Type.GROUP ? "group" : "subscription")
+                                    + ": this kind of resource has no default.");
                 }
             }
         }
@@ -217,7 +221,8 @@ public final class AlterConfigs {
     private List<String> parts(ConfigResource resource, @Nullable String current, String key, String operation) {
         if (!validator.isList(resource.type(), key)) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, key + " is no list, so " + operation + " does not apply to it. Set the whole value.");
+                    Errors.INVALID_CONFIG,
+                    key + " is no list, so " + operation + " does not apply to it. Set the whole value.");
         }
         String value = current == null ? validator.defaultValue(resource.type(), key) : current;
         return value == null || value.isEmpty()
@@ -255,11 +260,15 @@ public final class AlterConfigs {
         String after = wanted.get(TopicRules.MIN_INSYNC_REPLICAS);
         if (!resource.name().isEmpty() && after != null && !after.equals(before)) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, "With eligible leader replicas, all brokers share one min.insync.replicas. Set" + " it for the cluster or a topic.");
+                    Errors.INVALID_CONFIG,
+                    "With eligible leader replicas, all brokers share one min.insync.replicas. Set"
+                            + " it for the cluster or a topic.");
         }
         if (resource.name().isEmpty() && before != null && after == null) {
             throw new ApiException(
-                    Errors.INVALID_CONFIG, "Eligible leader replicas need a min.insync.replicas for the cluster. Set" + " another value instead of deleting it.");
+                    Errors.INVALID_CONFIG,
+                    "Eligible leader replicas need a min.insync.replicas for the cluster. Set"
+                            + " another value instead of deleting it.");
         }
     }
 

@@ -115,7 +115,8 @@ public final class AlterPartitionReassignments {
         if (!allowReplicationFactorChange && target.size() != factor) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "The move would take the number of replicas from " + factor + " to " + target.size() + ", which the request does not allow.");
+                    "The move would take the number of replicas from " + factor + " to " + target.size()
+                            + ", which the request does not allow.");
         }
         // What an earlier move was adding is no part of what the partition had, and need not be kept while it is
         // replaced; unless nothing else is in sync.
@@ -149,7 +150,9 @@ public final class AlterPartitionReassignments {
         if (!clean && !rules.uncleanElection()) {
             throw new ApiException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "The move of " + topic + "-" + partitionId + " cannot be cancelled: none of its former replicas is in sync. Bring one back," + " or allow unclean leader election.");
+                    "The move of " + topic + "-" + partitionId
+                            + " cannot be cancelled: none of its former replicas is in sync. Bring one back,"
+                            + " or allow unclean leader election.");
         }
         change.assign(replicas, List.of(), List.of(), id -> Placement.onlyDirectory(image.cluster(), id));
         if (!clean) {

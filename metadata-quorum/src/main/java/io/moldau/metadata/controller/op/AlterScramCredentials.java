@@ -83,7 +83,9 @@ public final class AlterScramCredentials {
         }
         var key = new ScramImage.Key(deletion.name(), deletion.mechanism());
         if (!image.security().scram().credentials().containsKey(key)) {
-            return refused(Errors.RESOURCE_NOT_FOUND, "User " + deletion.name() + " has no password of this mechanism to delete.");
+            return refused(
+                    Errors.RESOURCE_NOT_FOUND,
+                    "User " + deletion.name() + " has no password of this mechanism to delete.");
         }
         return new Change(
                 MetadataRecords.of(RemoveUserScramCredentialRecord.newBuilder()
@@ -102,10 +104,14 @@ public final class AlterScramCredentials {
             return refused(Errors.UNSUPPORTED_SASL_MECHANISM, "The mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512.");
         }
         if (upsertion.iterations() < ScramHash.MIN_ITERATIONS) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Hash the password with at least " + ScramHash.MIN_ITERATIONS + " iterations.");
+            return refused(
+                    Errors.UNACCEPTABLE_CREDENTIAL,
+                    "Hash the password with at least " + ScramHash.MIN_ITERATIONS + " iterations.");
         }
         if (upsertion.iterations() > ScramHash.MAX_ITERATIONS) {
-            return refused(Errors.UNACCEPTABLE_CREDENTIAL, "Hash the password with at most " + ScramHash.MAX_ITERATIONS + " iterations.");
+            return refused(
+                    Errors.UNACCEPTABLE_CREDENTIAL,
+                    "Hash the password with at most " + ScramHash.MAX_ITERATIONS + " iterations.");
         }
         byte[] salted = upsertion.saltedPassword();
         if (salted.length == 0) {

@@ -84,12 +84,15 @@ public final class CreatePartitions {
         int existing = topic.partitions().size();
         int added = request.count() - existing;
         if (added == 0) {
-            throw new ApiException(Errors.INVALID_PARTITIONS, "The partition count of '" + topic.name() + "' is " + existing + " already. Give the new total.");
+            throw new ApiException(
+                    Errors.INVALID_PARTITIONS,
+                    "The partition count of '" + topic.name() + "' is " + existing + " already. Give the new total.");
         }
         if (added < 0) {
             throw new ApiException(
                     Errors.INVALID_PARTITIONS,
-                    "Topic '" + topic.name() + "' cannot shrink from " + existing + " to " + request.count() + " partitions. Give a larger total.");
+                    "Topic '" + topic.name() + "' cannot shrink from " + existing + " to " + request.count()
+                            + " partitions. Give a larger total.");
         }
         if (added > CreateTopics.MAX_PARTITIONS) {
             throw new ApiException(

@@ -81,7 +81,9 @@ public final class CreateTopics {
         for (CreatableTopic topic : request.topics()) {
             if (duplicates.contains(topic.name())) {
                 if (answered.add(topic.name())) {
-                    results.add(failure(topic, new ApiError(Errors.INVALID_REQUEST, "The request names this topic twice. Name it once.")));
+                    results.add(failure(
+                            topic,
+                            new ApiError(Errors.INVALID_REQUEST, "The request names this topic twice. Name it once.")));
                 }
                 continue;
             }
@@ -172,7 +174,8 @@ public final class CreateTopics {
     private static void checkName(MetadataImage image, String name) {
         if (name.equals(METADATA_TOPIC)) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "The name " + METADATA_TOPIC + " belongs to the metadata log. Choose another.");
+                    Errors.INVALID_REQUEST,
+                    "The name " + METADATA_TOPIC + " belongs to the metadata log. Choose another.");
         }
         Optional<String> problem = TopicNames.problem(name);
         if (problem.isPresent()) {
@@ -180,13 +183,16 @@ public final class CreateTopics {
         }
         if (image.topics().topic(name) != null) {
             // Scripts around the topic tool look for "already exists".
-            throw new ApiException(Errors.TOPIC_ALREADY_EXISTS, "A topic called '" + name + "' already exists. Use it, or choose another name.");
+            throw new ApiException(
+                    Errors.TOPIC_ALREADY_EXISTS,
+                    "A topic called '" + name + "' already exists. Use it, or choose another name.");
         }
         Optional<String> collision = TopicNames.collision(image.topics(), name);
         if (collision.isPresent()) {
             throw new ApiException(
                     Errors.INVALID_TOPIC_EXCEPTION,
-                    "Choose another name: '.' and '_' count as the same, so '" + name + "' collides with " + collision.get());
+                    "Choose another name: '.' and '_' count as the same, so '" + name + "' collides with "
+                            + collision.get());
         }
     }
 
@@ -245,11 +251,14 @@ public final class CreateTopics {
         if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
             throw new ApiException(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    "A topic cannot have " + topic.replicationFactor() + " replicas. Give 1 or more, or -1 for default.replication.factor.");
+                    "A topic cannot have " + topic.replicationFactor()
+                            + " replicas. Give 1 or more, or -1 for default.replication.factor.");
         }
         if (topic.numPartitions() < -1 || topic.numPartitions() == 0) {
             throw new ApiException(
-                    Errors.INVALID_PARTITIONS, "A topic cannot have " + topic.numPartitions() + " partitions. Give 1 or more, or -1 for num.partitions.");
+                    Errors.INVALID_PARTITIONS,
+                    "A topic cannot have " + topic.numPartitions()
+                            + " partitions. Give 1 or more, or -1 for num.partitions.");
         }
         int count = topic.numPartitions() == -1 ? settings.defaultPartitions() : topic.numPartitions();
         int replicationFactor =

@@ -46,7 +46,9 @@ public final class DeleteTopics {
             MetadataImage image, DeleteTopicsRequestData request, short version, MutationQuota quota) {
         if (!settings.deleteTopicEnable()) {
             throw version < 3
-                    ? new ApiException(Errors.INVALID_REQUEST, "Topic deletion is disabled; set delete.topic.enable=true on the controllers.")
+                    ? new ApiException(
+                            Errors.INVALID_REQUEST,
+                            "Topic deletion is disabled; set delete.topic.enable=true on the controllers.")
                     : new ApiException(
                             Errors.TOPIC_DELETION_DISABLED,
                             "Topic deletion is disabled; set delete.topic.enable=true on the controllers.");
@@ -77,17 +79,19 @@ public final class DeleteTopics {
             Uuid id = topic.topicId();
             boolean hasId = !id.equals(Uuid.ZERO);
             if (name != null && hasId) {
-                results.add(
-                        failure(name, id, Errors.INVALID_REQUEST, "Give the topic's name or its id, not both."));
+                results.add(failure(name, id, Errors.INVALID_REQUEST, "Give the topic's name or its id, not both."));
             } else if (name == null && !hasId) {
-                results.add(failure(null, id, Errors.INVALID_REQUEST, "The entry names no topic. Give a name or an id."));
+                results.add(
+                        failure(null, id, Errors.INVALID_REQUEST, "The entry names no topic. Give a name or an id."));
             } else if (name != null && duplicateNames.contains(name)) {
                 if (answered.add(name)) {
-                    results.add(failure(name, id, Errors.INVALID_REQUEST, "The request names this topic twice. Name it once."));
+                    results.add(failure(
+                            name, id, Errors.INVALID_REQUEST, "The request names this topic twice. Name it once."));
                 }
             } else if (hasId && duplicateIds.contains(id)) {
                 if (answered.add(id)) {
-                    results.add(failure(null, id, Errors.INVALID_REQUEST, "The request has this topic's id twice. Give it once."));
+                    results.add(failure(
+                            null, id, Errors.INVALID_REQUEST, "The request has this topic's id twice. Give it once."));
                 }
             } else {
                 results.add(delete(image, name, id, byId, records, quota));

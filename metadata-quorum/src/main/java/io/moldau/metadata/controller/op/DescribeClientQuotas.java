@@ -53,7 +53,8 @@ public final class DescribeClientQuotas {
                 throw refusal("The filter names " + type + " twice. Name it once.");
             }
             if (!type.equals(QuotaShare.USER) && !type.equals(QuotaShare.CLIENT_ID) && !type.equals(QuotaShare.IP)) {
-                throw new ApiException(Errors.UNSUPPORTED_VERSION, "Quotas are for a user, a client-id or an ip, not for " + type);
+                throw new ApiException(
+                        Errors.UNSUPPORTED_VERSION, "Quotas are for a user, a client-id or an ip, not for " + type);
             }
             filter.put(type, predicate(component));
         }
@@ -84,7 +85,9 @@ public final class DescribeClientQuotas {
                 }
                 return name -> true;
             }
-            default -> throw refusal("A filter matches by 0 (a name), 1 (the default) or 2 (any name), not by " + component.matchType());
+            default ->
+                throw refusal("A filter matches by 0 (a name), 1 (the default) or 2 (any name), not by "
+                        + component.matchType());
         }
     }
 

@@ -39,17 +39,20 @@ final class Placement {
         for (int id : replicas) {
             BrokerRegistration broker = cluster.broker(id);
             if (broker == null) {
-                throw invalid("Broker " + id + " is not registered, so it can take no replica. Name another, or start it.");
+                throw invalid(
+                        "Broker " + id + " is not registered, so it can take no replica. Name another, or start it.");
             }
             if (!broker.takesReplicas()) {
-                throw invalid("Broker " + id + " can take no replica: all its log directories are cordoned. Name another.");
+                throw invalid(
+                        "Broker " + id + " can take no replica: all its log directories are cordoned. Name another.");
             }
             if (!seen.add(id)) {
                 throw invalid("A list of replicas has broker " + id + " more than once. Name different brokers.");
             }
         }
         if (replicationFactor != 0 && replicas.size() != replicationFactor) {
-            throw invalid("The lists of replicas differ in length: " + replicas.size() + " and " + replicationFactor + ". Give every partition as many.");
+            throw invalid("The lists of replicas differ in length: " + replicas.size() + " and " + replicationFactor
+                    + ". Give every partition as many.");
         }
     }
 
@@ -57,7 +60,8 @@ final class Placement {
     static PartitionRegistration newPartition(ClusterImage cluster, List<Integer> replicas, int partition) {
         List<Integer> isr = replicas.stream().filter(cluster::isActive).toList();
         if (isr.isEmpty()) {
-            throw invalid("Nobody could lead partition " + partition + ": all its brokers are fenced or stopping. Name one that is up.");
+            throw invalid("Nobody could lead partition " + partition
+                    + ": all its brokers are fenced or stopping. Name one that is up.");
         }
         List<Uuid> directories =
                 replicas.stream().map(id -> onlyDirectory(cluster, id)).toList();

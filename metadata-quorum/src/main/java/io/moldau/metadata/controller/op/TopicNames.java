@@ -30,7 +30,8 @@ public final class TopicNames {
                     || c == '_'
                     || c == '-';
             if (!legal) {
-                return Optional.of("Topic '" + name + "' has an invalid name: only ASCII letters, digits, '.', '_' and '-' are allowed.");
+                return Optional.of("Topic '" + name
+                        + "' has an invalid name: only ASCII letters, digits, '.', '_' and '-' are allowed.");
             }
         }
         return Optional.empty();

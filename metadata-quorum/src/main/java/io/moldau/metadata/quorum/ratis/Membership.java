@@ -81,7 +81,8 @@ final class Membership {
                 if (existing.nodeId() == voter.nodeId()) {
                     throw new ApiException(
                             Errors.DUPLICATE_VOTER,
-                            "Node " + voter.nodeId() + " votes already: the voters are " + keys(voters) + ". Remove it before adding it anew.");
+                            "Node " + voter.nodeId() + " votes already: the voters are " + keys(voters)
+                                    + ". Remove it before adding it anew.");
                 }
             }
             if (voter.directoryId().equals(Uuid.ZERO) || voter.host().isEmpty()) {

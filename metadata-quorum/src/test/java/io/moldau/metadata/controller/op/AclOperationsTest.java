@@ -104,7 +104,14 @@ class AclOperationsTest {
         assertThat(response.results().stream().map(result -> String.valueOf(result.errorMessage())))
                 .containsExactly(
                         "null",
-                        "The ACL names no resource. Give a name, or * for all.","An ACL for the cluster must call it kafka-cluster","An ACL needs a definite resource type, not ANY","An ACL needs a definite pattern type, not MATCH","An ACL needs a definite operation, not ANY","An ACL needs a definite permission, not ANY","The principal 'alice' has no type. Write it like User:alice.","The ACL names no host. Give an address, a network, or * for all.",
+                        "The ACL names no resource. Give a name, or * for all.",
+                        "An ACL for the cluster must call it kafka-cluster",
+                        "An ACL needs a definite resource type, not ANY",
+                        "An ACL needs a definite pattern type, not MATCH",
+                        "An ACL needs a definite operation, not ANY",
+                        "An ACL needs a definite permission, not ANY",
+                        "The principal 'alice' has no type. Write it like User:alice.",
+                        "The ACL names no host. Give an address, a network, or * for all.",
                         "'10.0.0.0/33' is no network: after the slash comes a number from 0 to 32",
                         "'example.com/8' is no network: what is before the slash is no address");
         assertThat(names()).containsExactly("good");

@@ -90,7 +90,11 @@ class QuotaOperationsTest {
             })
     void whatCannotBeIsRefusedAndChangesNothing(String entity, String key, double value, @Nullable String message) {
         var answer = alter(false, entry(entity, key, value)).getFirst();
-        if (message == null) { assertThat(answer.errorMessage()).isNull(); } else { assertThat(answer.errorMessage()).contains(message); }
+        if (message == null) {
+            assertThat(answer.errorMessage()).isNull();
+        } else {
+            assertThat(answer.errorMessage()).contains(message);
+        }
         assertThat(answer.errorCode()).isEqualTo(message == null ? 0 : Errors.INVALID_REQUEST.code());
         assertThat(image.quotas().quotas()).hasSize(message == null ? 1 : 0);
     }
@@ -118,8 +122,7 @@ class QuotaOperationsTest {
         var answers =
                 alter(false, entry("user=d", "producer_byte_rate", 1.0), entry("user=d", "producer_byte_rate", 2.0));
         assertThat(answers).hasSize(1);
-        assertThat(answers.getFirst().errorMessage())
-                .isEqualTo("Name each entity once. The request repeats user=d");
+        assertThat(answers.getFirst().errorMessage()).isEqualTo("Name each entity once. The request repeats user=d");
         var twice = new EntryData()
                 .setEntity(entity("user=d"))
                 .setOps(List.of(op("producer_byte_rate", 5.0), op("producer_byte_rate", 1.0)));
@@ -221,8 +224,10 @@ class QuotaOperationsTest {
                 .hasMessage("A filter for an ip cannot name a user or a client-id too. Ask for them apart.");
         assertThatThrownBy(() -> describe(false, any("user"), any("user")))
                 .hasMessage("The filter names user twice. Name it once.");
-        assertThatThrownBy(() -> describe(false, any("group"))).hasMessage("Quotas are for a user, a client-id or an ip, not for group");
-        assertThatThrownBy(() -> describe(false, any(""))).hasMessage("A part of the filter has no type. Give user, client-id or ip.");
+        assertThatThrownBy(() -> describe(false, any("group")))
+                .hasMessage("Quotas are for a user, a client-id or an ip, not for group");
+        assertThatThrownBy(() -> describe(false, any("")))
+                .hasMessage("A part of the filter has no type. Give user, client-id or ip.");
         assertThatThrownBy(() -> describe(false, any("user").setMatch("u")))
                 .hasMessage("A filter for any name takes no name. Send null.");
         assertThatThrownBy(() -> describe(false, byDefault("user").setMatch("u")))

@@ -225,8 +225,7 @@ class ReassignmentTest {
         assertThat(partition().isr()).containsExactly(3);
         ReassignablePartitionResponse answer = refused(request(null));
         assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
-        assertThat(answer.errorMessage())
-                .contains("t-0 cannot be cancelled", "unclean leader election");
+        assertThat(answer.errorMessage()).contains("t-0 cannot be cancelled", "unclean leader election");
     }
 
     @Test

@@ -208,8 +208,7 @@ class TopicOperationsTest {
 
     @Test
     void assignmentsAreChecked() {
-        assertError(
-                assigned("t", new Integer[] {}), Errors.INVALID_REPLICA_ASSIGNMENT, "list of replicas is empty");
+        assertError(assigned("t", new Integer[] {}), Errors.INVALID_REPLICA_ASSIGNMENT, "list of replicas is empty");
         assertError(assigned("t", new Integer[] {0, 9}), Errors.INVALID_REPLICA_ASSIGNMENT, "9 is not registered");
         assertError(assigned("t", new Integer[] {0, 0}), Errors.INVALID_REPLICA_ASSIGNMENT, "more than once");
         assertError(
@@ -265,7 +264,8 @@ class TopicOperationsTest {
     void duplicatesInARequestFailTogetherAndOnce() {
         var response = plan(TestImages.withBrokers(1), topic("t", 1, 1), topic("u", 1, 1), topic("t", 2, 1));
         assertThat(response.topics()).hasSize(2);
-        assertThat(response.topics().get(0).errorMessage()).isEqualTo("The request names this topic twice. Name it once.");
+        assertThat(response.topics().get(0).errorMessage())
+                .isEqualTo("The request names this topic twice. Name it once.");
         assertThat(response.topics().get(1).errorCode()).isZero();
     }
 
@@ -329,7 +329,8 @@ class TopicOperationsTest {
         assertThat(response.responses().get(3).errorMessage()).contains("names no topic");
         var twice = delete(image, named("a"), named("a"));
         assertThat(twice.responses()).hasSize(1);
-        assertThat(twice.responses().getFirst().errorMessage()).isEqualTo("The request names this topic twice. Name it once.");
+        assertThat(twice.responses().getFirst().errorMessage())
+                .isEqualTo("The request names this topic twice. Name it once.");
         var twoWays = delete(image, named(null).setTopicId(a), named("a"));
         assertThat(error(twoWays, 0)).isEqualTo(Errors.NONE);
         assertThat(twoWays.responses().get(1).errorMessage()).contains("by name and by id");

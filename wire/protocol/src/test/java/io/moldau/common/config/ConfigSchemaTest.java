@@ -42,7 +42,8 @@ class ConfigSchemaTest {
     @Test
     void wrongValuesNameKeyValueAndReason() {
         assertThatThrownBy(() -> SCHEMA.parse(Map.of("thread.count", "x")))
-                .hasMessage("Invalid value x for configuration thread.count: it must be a number that fits the type INT");
+                .hasMessage(
+                        "Invalid value x for configuration thread.count: it must be a number that fits the type INT");
         assertThatThrownBy(() -> SCHEMA.parse(Map.of("thread.count", "10"))).hasMessageContaining("at most 9");
         assertThatThrownBy(() -> SCHEMA.parse(Map.of("some.names", "c"))).hasMessageContaining("one of a, b");
     }

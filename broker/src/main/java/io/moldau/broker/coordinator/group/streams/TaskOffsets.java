@@ -40,7 +40,8 @@ public record TaskOffsets(SortedMap<TaskId, Long> offsets, SortedMap<TaskId, Lon
             if (byTask.put(new TaskId(task.subtopologyId(), task.partition()), task.offset()) != null) {
                 throw new ApiException(
                         Errors.INVALID_REQUEST,
-                        "The heartbeat has two offsets for task " + task.partition() + " of subtopology " + task.subtopologyId() + ". Send one.");
+                        "The heartbeat has two offsets for task " + task.partition() + " of subtopology "
+                                + task.subtopologyId() + ". Send one.");
             }
         }
         return byTask;
