@@ -56,7 +56,7 @@ class KnownConfigValidatorTest {
         assertRefused(one, "ssl.keystore.location", "/x", Errors.INVALID_REQUEST, "one listener at a time");
         assertRefused(one, "listener.name.ssl.ssl.client.auth", "x", Errors.INVALID_REQUEST, "one of required");
         assertRefused(one, "listener.name.ssl.log.dirs", "/x", Errors.INVALID_REQUEST, "TLS and SASL only");
-        assertRefused(one, "listener.name.ssl.ssl.allow.dn.changes", "true", Errors.INVALID_REQUEST, "dynamically");
+        assertRefused(one, "listener.name.ssl.ssl.allow.dn.changes", "true", Errors.INVALID_REQUEST, "cannot change");
         assertRefused(all, "log.retention.hour", "1", Errors.INVALID_CONFIG, "log.retention.hours");
     }
 

@@ -21,13 +21,13 @@ public record ClientScript(List<String> command) {
 
     private static final long DEADLINE_SECONDS = 300;
 
-    static ClientScript python(String module, String script) {
+    public static ClientScript python(String module, String script) {
         return new ClientScript(List.of(
                 ClientTools.python(module), ClientTools.script("py/" + script).toString()));
     }
 
     /// With the librdkafka of today.
-    static ClientScript currentPython(String script) {
+    public static ClientScript currentPython(String script) {
         return new ClientScript(List.of(
                 ClientTools.currentPython(), ClientTools.script("py/" + script).toString()));
     }
@@ -61,17 +61,25 @@ public record ClientScript(List<String> command) {
         return end < 0 ? rest : rest.substring(0, end);
     }
 
-    /// The lines of a run; how many checks there are, and what they are told, is the script's.
-    public List<String> run(String... arguments) {
+    /// The script with these arguments, ready to start.
+    public ProcessBuilder process(String... arguments) {
         var words = new ArrayList<>(command);
         words.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(words);
+        builder.environment().put("NODE_PATH", ClientTools.nodeModules().toString());
+        builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+        return builder;
+    }
+
+    /// The lines of a run; how many checks there are, and what they are told, is the script's.
+    public List<String> run(String... arguments) {
+        var builder = process(arguments);
         try {
             Path out = Files.createTempFile("client", ".out");
             Path err = Files.createTempFile("client", ".err");
-            var builder = new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
-            builder.environment().put("NODE_PATH", ClientTools.nodeModules().toString());
-            builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-            var process = builder.start();
+            var process = builder.redirectOutput(out.toFile())
+                    .redirectError(err.toFile())
+                    .start();
             boolean ended = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);
             if (!ended) {
                 process.destroyForcibly().waitFor();
@@ -84,7 +92,7 @@ public record ClientScript(List<String> command) {
             if (!ended || lines.isEmpty() || process.exitValue() != (failed ? 1 : 0)) {
                 fail(
                         "%s ended early (%s) after:%n%s%n%s",
-                        words,
+                        builder.command(),
                         ended ? "exit " + process.exitValue() : "deadline",
                         String.join("\n", lines),
                         Files.readString(err));

@@ -59,6 +59,10 @@ public final class Cluster implements AutoCloseable {
             plan.with(topic + ".num.partitions", "2").with(topic + ".replication.factor", replicas);
         }
         plan.with("transaction.state.log.min.isr", inSync).with("share.coordinator.state.topic.min.isr", inSync);
+        // A member often gets its assignment only with a later heartbeat.
+        for (String kind : List.of("group.consumer", "group.share", "group.streams")) {
+            plan.with(kind + ".min.heartbeat.interval.ms", "200").with(kind + ".heartbeat.interval.ms", "200");
+        }
         return new Cluster(ClusterProcesses.start(plan), folder);
     }
 

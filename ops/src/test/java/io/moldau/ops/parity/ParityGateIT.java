@@ -65,6 +65,7 @@ class ParityGateIT {
     }
 
     private void compare(Script script, int size) throws Exception {
+        script.checkInstalled();
         try (var threads = Executors.newFixedThreadPool(2)) {
             var reference = threads.submit(() -> observe(script, Subject.REFERENCE));
             var moldau = threads.submit(() -> observe(script, Subject.MOLDAU));

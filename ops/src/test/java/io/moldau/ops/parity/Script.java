@@ -9,5 +9,8 @@ public interface Script {
     /// The heading of its section in `docs/parity.md`, and its name in `-Dmoldau.parity.scripts`.
     String name();
 
+    /// Skips or fails the test if the script needs a program that is missing.
+    default void checkInstalled() {}
+
     void run(Cluster cluster, Observations seen) throws Exception;
 }

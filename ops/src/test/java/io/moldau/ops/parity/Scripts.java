@@ -1,5 +1,7 @@
 package io.moldau.ops.parity;
 
+import io.moldau.ops.parity.clients.LibraryScript;
+import io.moldau.ops.parity.clients.ToolScript;
 import io.moldau.ops.parity.protocol.ProtocolScript;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ final class Scripts {
     static List<Script> all() {
         var scripts = new ArrayList<Script>();
         // Client libraries and tools.
+        scripts.addAll(LibraryScript.all());
+        scripts.add(new ToolScript());
 
         // The raw protocol comes last, because it changes feature levels.
         scripts.add(new ProtocolScript());

@@ -8,8 +8,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /// Runs many command-line tools of Apache Kafka one after the other in one JVM, a class and its arguments a line,
@@ -33,12 +34,6 @@ public final class ToolBatch {
     }
 
     public static void main(String[] args) throws Exception {
-        Exit.setExitProcedure((status, message) -> {
-            throw new Exited(status);
-        });
-        Exit.setHaltProcedure((status, message) -> {
-            throw new Exited(status);
-        });
         PrintStream out = System.out;
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             List<String> words = List.of(line.split("\t", -1));
@@ -58,6 +53,14 @@ public final class ToolBatch {
 
     private static int run(String tool, String[] arguments, String input, ByteArrayOutputStream printed)
             throws ReflectiveOperationException {
+        // Some tools catch what stands in for their exit, and exit again with another status.
+        var first = new AtomicReference<Exited>();
+        Exit.Procedure exit = (status, message) -> {
+            first.compareAndSet(null, new Exited(status));
+            throw Objects.requireNonNull(first.get());
+        };
+        Exit.setExitProcedure(exit);
+        Exit.setHaltProcedure(exit);
         InputStream in = System.in;
         PrintStream out = System.out;
         PrintStream err = System.err;
@@ -71,7 +74,13 @@ public final class ToolBatch {
             if (e.getCause() instanceof Exited exited) {
                 return exited.status;
             }
-            throw new IllegalStateException(tool + " " + Arrays.toString(arguments) + " failed", e);
+            if (tool.startsWith("io.moldau.")) {
+                throw new IllegalStateException(
+                        tool + " " + List.of(arguments) + " failed:\n" + printed.toString(StandardCharsets.UTF_8), e);
+            }
+            // As a JVM does when main throws.
+            printed.writeBytes((e.getCause() + "\n").getBytes(StandardCharsets.UTF_8));
+            return 1;
         } finally {
             System.setIn(in);
             System.setOut(out);

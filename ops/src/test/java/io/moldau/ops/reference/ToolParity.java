@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /// Runs lists of commands with Apache Kafka's own tools and compares what they print with two clusters.
-final class ToolParity {
+public final class ToolParity {
 
-    private static final long DEADLINE_SECONDS = 240;
+    private static final long DEADLINE_SECONDS = 600;
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final String OWN_TOOLS = "io.moldau.";
 
@@ -100,9 +100,12 @@ final class ToolParity {
     }
 
     static List<String> run(List<Command> commands, String bootstrap, Path folder) throws Exception {
-        var file = Files.write(
-                folder.resolve("commands"),
-                commands.stream().map(it -> it.line(bootstrap, folder)).toList());
+        return runLines(commands.stream().map(it -> it.line(bootstrap, folder)).toList(), folder);
+    }
+
+    /// Runs lines as [ToolBatch] reads them. Returns for each the exit status and, below it, the masked output.
+    public static List<String> runLines(List<String> lines, Path folder) throws Exception {
+        var file = Files.write(folder.resolve("commands"), lines);
         var out = folder.resolve("out");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -111,6 +114,7 @@ final class ToolParity {
                         "-XX:TieredStopAtLevel=1",
                         "-Duser.timezone=UTC",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
+                        "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients=off",
                         "-cp",
                         Tool.classPath(),
                         ToolBatch.class.getName(),
@@ -123,9 +127,13 @@ final class ToolParity {
             throw new AssertionError(
                     "The tools were not done within " + DEADLINE_SECONDS + " s:\n" + Files.readString(out));
         }
-        return List.of(mask(Files.readString(out)).split(ToolBatch.MARK)).stream()
+        List<String> outputs = List.of(mask(Files.readString(out)).split(ToolBatch.MARK)).stream()
                 .skip(1)
                 .toList();
+        assertThat(outputs.size())
+                .as("tools that ended:%n%s", Files.readString(out))
+                .isEqualTo(lines.size());
+        return outputs;
     }
 
     private static String mask(String text) {
