@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// A command-line tool of Apache Kafka, run in a JVM of its own with the class path of this test.
@@ -56,23 +57,47 @@ public final class Tool {
         return result.output();
     }
 
+    /// Runs it until it has printed the text, and returns the lines up to the one that has it.
+    public String printsUntil(String last) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(command()).redirectErrorStream(true).start();
+        CompletableFuture.delayedExecutor(2 * DEADLINE_SECONDS, TimeUnit.SECONDS)
+                .execute(process::destroyForcibly);
+        var printed = new StringBuilder();
+        try (var lines = process.inputReader()) {
+            while (printed.indexOf(last) < 0) {
+                String line = lines.readLine();
+                assertThat(line)
+                        .as("%s ended without '%s':%n%s", mainClass, last, printed)
+                        .isNotNull();
+                printed.append(line).append('\n');
+            }
+            return printed.toString();
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private List<String> command() {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                "-cp",
+                classPath(),
+                mainClass));
+        command.addAll(arguments);
+        return command;
+    }
+
     private record Result(int status, String output) {}
 
     private Result run() throws IOException, InterruptedException {
         Path in = Files.writeString(Files.createTempFile("tool", ".in"), input);
         Path out = Files.createTempFile("tool", ".out");
         try {
-            var command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx256m",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                    "-cp",
-                    classPath(),
-                    mainClass));
-            command.addAll(arguments);
-            var process = new ProcessBuilder(command)
+            var process = new ProcessBuilder(command())
                     .redirectInput(in.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(out.toFile())

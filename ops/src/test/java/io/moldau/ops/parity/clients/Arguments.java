@@ -1,5 +1,6 @@
 package io.moldau.ops.parity.clients;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -23,6 +24,12 @@ final class Arguments {
     String optional() {
         String word = word();
         return word.equals("-") ? null : word;
+    }
+
+    List<String> rest() {
+        var rest = new ArrayList<String>();
+        words.forEachRemaining(rest::add);
+        return rest;
     }
 
     int count() {

@@ -1,6 +1,8 @@
 package io.moldau.ops.parity.clients;
 
+import io.moldau.ops.reference.Tool;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
@@ -59,9 +61,17 @@ public final class ToolScene {
                 Objects.requireNonNull(streams)
                         .close(CloseOptions.groupMembershipOperation(
                                 CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+            case "runUntil" -> runUntil(it.word(), it.word(), it.rest());
             case "end" -> barrier.close();
             default -> throw new IllegalArgumentException("There is no step " + step + ".");
         }
+    }
+
+    /// Gives a process of its own to a tool that never ends, or that finishes its work in a shutdown hook.
+    private static void runUntil(String last, String tool, List<String> arguments) throws Exception {
+        System.out.print(Tool.named("org.apache.kafka.tools." + tool)
+                .with(arguments.toArray(String[]::new))
+                .printsUntil(last));
     }
 
     private static void expireTokens(String saslBootstrap) throws Exception {

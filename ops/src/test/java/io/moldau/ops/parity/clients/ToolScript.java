@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 public final class ToolScript implements Script {
 
     private static final Path LIST = Path.of("src/test/resources/parity/tools.txt");
-    private static final Pattern CHANGES_METADATA = Pattern.compile(
-            "\\b(create|alter|delete|add|remove|VerifiableProducer|awaitMoves|startStreams|expireTokens) ?");
+    private static final Pattern CHANGES_METADATA =
+            Pattern.compile("\\b(create|alter|delete|add|remove|awaitMoves|startStreams|expireTokens)\\b");
     private static final Pattern HAS_ADDRESS = Pattern.compile("BROKERS|SASL|CONTROLLERS|--worker-config");
 
     @Override
@@ -79,7 +79,7 @@ public final class ToolScript implements Script {
     /// @param output the exit status, then what the tool printed
     private static void note(Step step, String output, Transcript transcript) {
         boolean succeeded = output.startsWith("0\n");
-        if (succeeded && step.operation().equals("scene")) {
+        if (step.operation().equals("scene") && !step.text().contains(" ~ ")) {
             return;
         }
         List<String> lines = output.lines()
