@@ -273,7 +273,11 @@ final class BrokerRole {
                 ApiKey.DESCRIBE_PRODUCERS,
                 DescribeProducersRequestData.class,
                 new DescribeProducersHandler(replicas.partitions(), base.background()));
-        StreamsApis.register(routes, coordinators.groups(), topicCreator);
+        StreamsApis.register(
+                routes,
+                coordinators.groups(),
+                topicCreator,
+                config.get(MoldauKeys.TOPOLOGY_DESCRIPTIONS_MAX_BYTES) > 0);
         TelemetryApis.register(
                 routes,
                 new TelemetryApis.Services(

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupConfigKeys;
 import io.moldau.broker.config.GroupKeys;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.coordinator.group.Group;
 import io.moldau.broker.coordinator.group.GroupSettings;
 import io.moldau.broker.coordinator.group.StreamsGroupSettings;
@@ -68,6 +69,12 @@ record DynamicGroupSettings(ConfigResolver resolver, Supplier<MetadataImage> ima
                 inEffect(GroupConfigKeys.STREAMS_TASK_OFFSET_INTERVAL_MS, groupId),
                 inEffect(GroupConfigKeys.STREAMS_ACCEPTABLE_RECOVERY_LAG, groupId),
                 inEffect(GroupConfigKeys.STREAMS_RACK_AWARE_ASSIGNMENT_TAGS, groupId));
+    }
+
+    @Override
+    public int topologyDescriptionsMaxBytes() {
+        return resolver.ofBroker(
+                MoldauKeys.TOPOLOGY_DESCRIPTIONS_MAX_BYTES, image.get().configs());
     }
 
     private <T> T inEffect(ConfigKey<T> key, String groupId) {

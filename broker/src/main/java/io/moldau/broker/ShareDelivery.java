@@ -34,11 +34,13 @@ final class ShareDelivery {
                                 Objects.requireNonNullElse(config.interBrokerListener(), ""),
                                 base.peers().brokers(),
                                 base.cache()::image));
+        var counters = new ShareCounters();
         DeadLetterTopic letters = new DeadLetterTopic(new DeadLetterTopic.Services(
                 producer,
                 base.cache()::image,
                 new DynamicDeadLetterSettings(base.resolver(), base.cache()::image),
                 new DeadLetterTopics(base.controllers().active(), base.cache())::create,
+                counters,
                 services.time(),
                 base.timer(),
                 base.background()));
@@ -46,13 +48,7 @@ final class ShareDelivery {
                 .opened(
                         "share partitions",
                         new SharePartitions(new SharePartition.Services(
-                                state,
-                                settings,
-                                letters,
-                                new ShareCounters(),
-                                services.time(),
-                                base.timer(),
-                                base.background())));
+                                state, settings, letters, counters, services.time(), base.timer(), base.background())));
         this.sessions = base.closings()
                 .opened(
                         "share sessions",

@@ -455,7 +455,8 @@ public final class GroupKeys {
                     .describedAs("How often members report the offsets of their tasks.")),
             KnownKey.later(
                     ConfigKey.of("group.streams.topology.description.plugin.class", ConfigType.className())
-                            .describedAs("Class that keeps descriptions of topologies."),
+                            .describedAs("Class that keeps descriptions of topologies. Moldau has a store of its own: "
+                                    + "`moldau.streams.topology.descriptions.max.bytes`."),
                     Reasons.PLUGIN));
 
     private GroupKeys() {}

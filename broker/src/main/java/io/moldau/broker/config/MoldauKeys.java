@@ -76,6 +76,12 @@ public final class MoldauKeys {
                     + " certificate; `admin.listener` stands for that one without `admin.token` and users. One that does so and"
                     + " is not named here stops the start. Listeners on loopback need no mention.");
 
+    public static final ConfigKey<Integer> TOPOLOGY_DESCRIPTIONS_MAX_BYTES = ConfigKey.of(
+                    "moldau.streams.topology.descriptions.max.bytes", ConfigType.intAtLeast(0))
+            .defaultTo(0)
+            .describedAs("Memory for the descriptions that Streams applications give of their topologies, for each "
+                    + "partition of `__consumer_offsets` that the node leads. With 0 none is asked for or kept.");
+
     public static final ConfigKey<Integer> METRICS_PARTITIONS = ConfigKey.of(
                     "moldau.metrics.max.partitions", ConfigType.intAtLeast(0))
             .defaultTo(20_000)
@@ -214,6 +220,7 @@ public final class MoldauKeys {
             KnownKey.used(ALLOW_ANONYMOUS_LISTENERS),
             KnownKey.used(LOGIN_TIMEOUT_MS),
             KnownKey.used(INITIAL_SCRAM_USERS),
+            KnownKey.used(TOPOLOGY_DESCRIPTIONS_MAX_BYTES),
             KnownKey.used(METRICS_PARTITIONS),
             KnownKey.used(METRICS_TOPICS),
             KnownKey.used(METRICS_GROUPS),

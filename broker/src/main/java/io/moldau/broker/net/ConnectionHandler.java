@@ -104,6 +104,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return closed;
     }
 
+    /// @return takes the action back
+    Runnable whenClosed(Runnable action) {
+        var closing = attached().channel().closeFuture();
+        ChannelFutureListener listener = _ -> action.run();
+        var _ = closing.addListener(listener);
+        return () -> {
+            var _ = closing.removeListener(listener);
+        };
+    }
+
     boolean inExecutor() {
         return attached().executor().inEventLoop();
     }

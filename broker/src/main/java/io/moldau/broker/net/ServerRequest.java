@@ -227,6 +227,11 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         }
     }
 
+    @Override
+    public Runnable whenConnectionCloses(Runnable action) {
+        return connection.whenClosed(action);
+    }
+
     /// The connection is gone or about to go: if this request is not answered yet, its handler need not wait
     /// longer.
     void giveUpWaiting() {

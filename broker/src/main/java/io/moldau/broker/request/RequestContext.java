@@ -81,6 +81,14 @@ public interface RequestContext {
     /// wait for it is given up; at once if it is gone already. At most one per request, set on [#executor].
     void whenDisconnected(Runnable giveUp);
 
+    /// Runs on [#executor] when the connection has closed, however long after this request; never where there is no
+    /// network.
+    ///
+    /// @return takes the action back, from any thread
+    default Runnable whenConnectionCloses(Runnable action) {
+        return () -> {};
+    }
+
     /// The event loop of the connection. What runs there must not block.
     Executor executor();
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Letters as a record batch. What each is about is in its headers, as Kafka names them (KIP-1191).
 ///
 /// @param lastOffset of the last record that has its letter in here
-record DeadLetterBatch(ByteBuffer bytes, long lastOffset) {
+record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
 
     /// About what a record takes besides key, value and headers.
     private static final int RECORD_BYTES = 32;
@@ -22,29 +22,35 @@ record DeadLetterBatch(ByteBuffer bytes, long lastOffset) {
     /// Where the records come from.
     record Origin(String groupId, String topic, int partition) {}
 
-    /// Letters for the records from `firstOffset` on, one at least, and no more than fit.
+    /// Letters for the first of the records, one at least, and no more than fit.
     ///
-    /// @param originals by offset; a letter without one has headers only
+    /// @param all in order
+    /// @param originals by offset; a letter without one, or with one that is too large, has headers only
     static DeadLetterBatch of(
-            Origin origin, DeadRecords dead, long firstOffset, Map<Long, Record> originals, int maxBytes, long nowMs) {
+            Origin origin, List<DeadRecords> all, Map<Long, Record> originals, int maxBytes, long nowMs) {
         var batch = new BatchBuilder();
         long size = RecordBatch.HEADER_SIZE;
-        long offset = firstOffset;
-        for (; offset <= dead.last(); offset++) {
-            Record original = originals.get(offset);
-            List<Header> headers = headers(origin, dead, offset);
-            ByteBuffer key = original == null ? null : original.key();
-            ByteBuffer value = original == null ? null : original.value();
-            size += RECORD_BYTES + sizeOf(key) + sizeOf(value);
-            for (Header header : headers) {
-                size += header.key().length() + sizeOf(header.value()) + 4;
+        int count = 0;
+        long last = -1;
+        for (DeadRecords dead : all) {
+            for (long offset = dead.first(); offset <= dead.last(); offset++) {
+                Record original = originals.get(offset);
+                List<Header> headers = headers(origin, dead, offset);
+                ByteBuffer key = original == null ? null : original.key();
+                ByteBuffer value = original == null ? null : original.value();
+                size += RECORD_BYTES + sizeOf(key) + sizeOf(value);
+                for (Header header : headers) {
+                    size += header.key().length() + sizeOf(header.value()) + 4;
+                }
+                boolean fits = size <= maxBytes;
+                if (!fits && count > 0) {
+                    return new DeadLetterBatch(batch.build(), count, last);
+                }
+                batch.appendAt(count++, nowMs, fits ? key : null, fits ? value : null, headers);
+                last = offset;
             }
-            if (size > maxBytes && offset > firstOffset) {
-                break;
-            }
-            batch.appendAt(offset - firstOffset, nowMs, key, value, headers);
         }
-        return new DeadLetterBatch(batch.build(), offset - 1);
+        return new DeadLetterBatch(batch.build(), count, last);
     }
 
     private static int sizeOf(@Nullable ByteBuffer bytes) {

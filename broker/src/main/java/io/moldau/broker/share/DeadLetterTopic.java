@@ -28,12 +28,10 @@ import io.moldau.wire.record.RecordCursor;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +55,7 @@ public final class DeadLetterTopic implements DeadLetters {
             Supplier<MetadataImage> image,
             DeadLetterSettings settings,
             BiFunction<String, Long, CompletableFuture<ApiError>> creator,
+            ShareCounters counters,
             Time time,
             Timer timer,
             Executor background) {}
@@ -113,23 +112,20 @@ public final class DeadLetterTopic implements DeadLetters {
 
         private final String groupId;
         private final Partition from;
-        private final Queue<DeadRecords> left;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
-        private long next;
+        private List<DeadRecords> left;
         private int tries;
 
         Mail(String groupId, Partition from, List<DeadRecords> records) {
             this.groupId = groupId;
             this.from = from;
-            this.left = new ArrayDeque<>(records);
-            this.next = records.isEmpty() ? 0 : records.getFirst().first();
+            this.left = records;
         }
 
         /// On a background thread.
         void step() {
             try {
-                DeadRecords dead = left.peek();
-                if (dead == null) {
+                if (left.isEmpty()) {
                     done.complete(null);
                     return;
                 }
@@ -143,11 +139,11 @@ public final class DeadLetterTopic implements DeadLetters {
                 } else if (image == null) {
                     create(topic);
                 } else {
-                    send(topic, image, dead);
+                    send(topic, image);
                 }
             } catch (RuntimeException e) {
                 LOG.error("Dead letters failed group={} partition={}", groupId, from.topicPartition(), e);
-                done.complete(null);
+                loseRest();
             }
         }
 
@@ -162,7 +158,7 @@ public final class DeadLetterTopic implements DeadLetters {
             });
         }
 
-        private void send(String topic, TopicImage image, DeadRecords dead) {
+        private void send(String topic, TopicImage image) {
             int partition =
                     from.topicPartition().partition() % image.partitions().size();
             PartitionRegistration registration = image.partition(partition);
@@ -171,15 +167,14 @@ public final class DeadLetterTopic implements DeadLetters {
                 return;
             }
             Originals originals = services.settings().copiesRecords(groupId)
-                    ? originals(next, dead.last())
-                    : new Originals(Map.of(), dead.last());
+                    ? originals(left.getFirst().first(), left.getLast().last())
+                    : new Originals(Map.of(), Long.MAX_VALUE);
             DeadLetterBatch batch = DeadLetterBatch.of(
                     new DeadLetterBatch.Origin(
                             groupId,
                             from.topicPartition().topic(),
                             from.topicPartition().partition()),
-                    new DeadRecords(dead.first(), originals.upTo(), dead.deliveryCount(), dead.rejected()),
-                    next,
+                    DeadRecords.between(left, 0, originals.upTo()),
                     originals.records(),
                     services.settings().maxMessageBytes(topic),
                     services.time().milliseconds());
@@ -193,12 +188,11 @@ public final class DeadLetterTopic implements DeadLetters {
                                     .setRecords(HeapRecords.of(batch.bytes()))))));
             services.brokers()
                     .send(registration.leader(), PRODUCE_VERSION, request, ProduceResponseData.class, 2L * TIMEOUT_MS)
-                    .whenComplete((response, failure) -> answered(topic, dead, batch, response, failure));
+                    .whenComplete((response, failure) -> answered(topic, batch, response, failure));
         }
 
         private void answered(
                 String topic,
-                DeadRecords dead,
                 DeadLetterBatch batch,
                 @Nullable ProduceResponseData response,
                 @Nullable Throwable failure) {
@@ -212,12 +206,8 @@ public final class DeadLetterTopic implements DeadLetters {
                 return;
             }
             tries = 0;
-            next = batch.lastOffset() + 1;
-            if (next > dead.last()) {
-                left.remove();
-                DeadRecords following = left.peek();
-                next = following == null ? next : following.first();
-            }
+            services.counters().lettersWritten(batch.count());
+            left = DeadRecords.between(left, batch.lastOffset() + 1, Long.MAX_VALUE);
             services.background().execute(this::step);
         }
 
@@ -238,9 +228,14 @@ public final class DeadLetterTopic implements DeadLetters {
                     "Records are given up without dead letters group={} partition={} firstOffset={} topic={}: {}",
                     groupId,
                     from.topicPartition(),
-                    next,
+                    left.getFirst().first(),
                     topic,
                     reason);
+            loseRest();
+        }
+
+        private void loseRest() {
+            left.forEach(it -> services.counters().lettersLost(it.last() - it.first() + 1));
             done.complete(null);
         }
 
@@ -251,7 +246,7 @@ public final class DeadLetterTopic implements DeadLetters {
             if (from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true)
                     instanceof PartitionRead.Data data) {
                 try {
-                    upTo = Math.clamp(collect(data.records(), first, last, found), first, last);
+                    upTo = Math.clamp(collect(data.records(), left, found), first, last);
                 } catch (IOException | MalformedMessageException e) {
                     LOG.warn(
                             "Dead letters without their records partition={}: {}",
@@ -268,13 +263,13 @@ public final class DeadLetterTopic implements DeadLetters {
     private record Originals(Map<Long, Record> records, long upTo) {}
 
     /// @return the last offset of the last batch, -1 if there is none
-    private static long collect(RecordBytes records, long first, long last, Map<Long, Record> found)
+    private static long collect(RecordBytes records, List<DeadRecords> dead, Map<Long, Record> found)
             throws IOException {
         return switch (records) {
             case RecordParts several -> {
                 long end = -1;
                 for (RecordBytes part : several.parts()) {
-                    end = Math.max(end, collect(part, first, last, found));
+                    end = Math.max(end, collect(part, dead, found));
                 }
                 yield end;
             }
@@ -283,11 +278,11 @@ public final class DeadLetterTopic implements DeadLetters {
                 ByteBuffer copy = ByteBuffer.allocate(inMemory.sizeInBytes());
                 copy.put(inMemory.buffer()).flip();
                 inMemory.release();
-                yield collect(copy, first, last, found);
+                yield collect(copy, dead, found);
             }
             case FileRecords inFile -> {
                 try {
-                    yield collect(load(inFile), first, last, found);
+                    yield collect(load(inFile), dead, found);
                 } finally {
                     inFile.release();
                 }
@@ -306,14 +301,20 @@ public final class DeadLetterTopic implements DeadLetters {
         return bytes.flip();
     }
 
-    private static long collect(ByteBuffer batches, long first, long last, Map<Long, Record> found) {
+    private static long collect(ByteBuffer batches, List<DeadRecords> dead, Map<Long, Record> found) {
         long end = -1;
         var walk = new RecordBatches(batches);
-        while (walk.next() && walk.batch().baseOffset() <= last) {
+        while (FetchedRecords.isWhole(walk)
+                && walk.batch().baseOffset() <= dead.getLast().last()) {
             end = walk.batch().lastOffset();
+            List<DeadRecords> inBatch = DeadRecords.between(dead, walk.batch().baseOffset(), end);
+            if (inBatch.isEmpty()) {
+                continue;
+            }
             try (RecordCursor cursor = walk.batch().cursor(DecompressionLimits.DEFAULT)) {
                 while (cursor.next()) {
-                    if (cursor.offset() >= first && cursor.offset() <= last) {
+                    long offset = cursor.offset();
+                    if (inBatch.stream().anyMatch(it -> it.first() <= offset && offset <= it.last())) {
                         found.put(cursor.offset(), cursor.record());
                     }
                 }

@@ -1,8 +1,20 @@
 package io.moldau.broker.share;
 
+import java.util.List;
+
 /// Consecutive records that a group has given up.
 ///
 /// @param first offset of the first one
 /// @param last offset of the last one
 /// @param rejected by a member; else they were delivered as often as allowed
-public record DeadRecords(long first, long last, int deliveryCount, boolean rejected) {}
+
+public record DeadRecords(long first, long last, int deliveryCount, boolean rejected) {
+    /// What lies from `from` to `to`, both included.
+    static List<DeadRecords> between(List<DeadRecords> all, long from, long to) {
+        return all.stream()
+                .filter(it -> it.last >= from && it.first <= to)
+                .map(it ->
+                        new DeadRecords(Math.max(it.first, from), Math.min(it.last, to), it.deliveryCount, it.rejected))
+                .toList();
+    }
+}

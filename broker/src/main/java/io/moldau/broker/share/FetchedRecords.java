@@ -19,17 +19,25 @@ import java.util.Set;
 /// Records in memory that were read for a share group, and where their batches lie. Holds their references.
 public final class FetchedRecords {
 
-    private final List<BufferRecords> parts;
-    private final FetchedBatches batches;
-
-    private FetchedRecords(List<BufferRecords> parts, FetchedBatches batches) {
-        this.parts = parts;
-        this.batches = batches;
+    /// How large records and batches are at some place of a log.
+    record Density(long recordBytes, int largestBatchBytes) {
+        /// With the batches at both ends, which the records may fill in part only.
+        long bytesFor(int records) {
+            return recordBytes * records + 2L * largestBatchBytes;
+        }
     }
 
-    /// @param records in memory, at least one whole batch; their references pass on. A read may end inside a batch,
-    /// which
-    ///     comes with the next one
+    private final List<BufferRecords> parts;
+    private final FetchedBatches batches;
+    private final Density density;
+
+    private FetchedRecords(List<BufferRecords> parts, FetchedBatches batches, Density density) {
+        this.parts = parts;
+        this.batches = batches;
+        this.density = density;
+    }
+
+    /// @param records in memory; their references pass on. A read may end inside a batch, which is left out
     /// @param aborted transactions whose records the group must not see
     /// @throws MalformedMessageException if they are damaged
     public static FetchedRecords of(RecordBytes records, List<AbortedTransaction> aborted) {
@@ -39,6 +47,8 @@ public final class FetchedRecords {
                 several.parts().stream().map(BufferRecords.class::cast).toList();
             default -> throw new IllegalArgumentException("not in memory: " + records.getClass());
         };
+        long offsets = 0;
+        int largest = 0;
         var scan = new AbortedScan(aborted);
         var found = new ArrayList<FetchedBatches.Batch>();
         for (BufferRecords part : parts) {
@@ -46,13 +56,18 @@ public final class FetchedRecords {
             while (isWhole(walk)) {
                 RecordBatch batch = walk.batch();
                 found.add(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), scan.hides(batch)));
+                offsets += batch.lastOffset() - batch.baseOffset() + 1;
+                largest = Math.max(largest, batch.sizeInBytes());
             }
         }
-        return new FetchedRecords(parts, new FetchedBatches(found));
+        return new FetchedRecords(
+                parts,
+                new FetchedBatches(found),
+                new Density(Math.ceilDiv(records.sizeInBytes(), Math.max(1, offsets)), largest));
     }
 
     /// Moves to the next batch if all of it is there.
-    private static boolean isWhole(RecordBatches walk) {
+    static boolean isWhole(RecordBatches walk) {
         return switch (walk.tryNext()) {
             case BATCH -> true;
             case END, TORN -> false;
@@ -60,6 +75,15 @@ public final class FetchedRecords {
                 throw new MalformedMessageException(
                         "No record batch begins at byte " + walk.nextPosition() + " of a read");
         };
+    }
+
+    /// Whether the read ended inside its first batch.
+    public boolean isEmpty() {
+        return batches.batches().isEmpty();
+    }
+
+    Density density() {
+        return density;
     }
 
     FetchedBatches batches() {

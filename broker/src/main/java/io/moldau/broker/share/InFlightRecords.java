@@ -57,7 +57,15 @@ final class InFlightRecords {
     ///
     /// @param spans what changed at once
     /// @param dead what changes after its letters; null if nothing does
-    record Unlocked(List<Span> spans, Verdict.@Nullable Accepted dead) {}
+    record Unlocked(List<Span> spans, Verdict.@Nullable Accepted dead) {
+        long count() {
+            return count(spans) + (dead == null ? 0 : count(dead.spans()));
+        }
+
+        private static long count(List<Span> spans) {
+            return spans.stream().mapToLong(it -> it.last() - it.first() + 1).sum();
+        }
+    }
 
     /// What the share coordinator is to be told.
     ///
@@ -452,16 +460,23 @@ final class InFlightRecords {
         var news = new ArrayList<RecordRun>();
         for (Span span : spans) {
             for (RecordRun run : overlapping(Math.max(span.first(), from), span.last())) {
-                if (stateToWrite(run) != RecordState.ACQUIRED) {
+                // What is out again by now was available after the delivery before.
+                boolean isOut = stateToWrite(run) == RecordState.ACQUIRED;
+                if (!isOut || run.deliveryCount() > 1) {
                     news.add(RecordRun.settled(
                             Math.max(run.first(), Math.max(span.first(), from)),
                             Math.min(run.last(), span.last()),
-                            stateToWrite(run),
-                            run.deliveryCount()));
+                            isOut ? RecordState.AVAILABLE : stateToWrite(run),
+                            isOut ? run.deliveryCount() - 1 : run.deliveryCount()));
                 }
             }
         }
         return new Snapshot(from, done, news);
+    }
+
+    /// The same of all records in flight.
+    Snapshot wholeSnapshot() {
+        return snapshot(List.of(new Span(start, end - 1)));
     }
 
     /// What it is when everything succeeds that may be written down.
@@ -520,7 +535,7 @@ final class InFlightRecords {
             }
             if (run.isLike(next.getValue())) {
                 runs.remove(next.getKey());
-                runs.put(at, run.between(run.first(), next.getValue().last()));
+                runs.put(at, run.joinedWith(next.getValue()));
             } else {
                 at = next.getKey();
             }

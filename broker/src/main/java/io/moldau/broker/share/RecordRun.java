@@ -55,7 +55,13 @@ record RecordRun(
         return new RecordRun(first, last, state, deliveryCount, otherLock, otherChange);
     }
 
-    /// Whether the two could be one run. How often a record was delivered is of no interest once it is done with.
+    /// One run for this and the next, which is like it. It has the higher delivery count: the share coordinator takes
+    /// what is said with a lower count than it knows for outdated.
+    RecordRun joinedWith(RecordRun next) {
+        return new RecordRun(first, next.last, state, Math.max(deliveryCount, next.deliveryCount), lock, change);
+    }
+
+    /// Whether the two could be one run. Records that are done with may differ in their delivery counts.
     boolean isLike(RecordRun other) {
         return state == other.state
                 && (state.isFinal() || deliveryCount == other.deliveryCount)

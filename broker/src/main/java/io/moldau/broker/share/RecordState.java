@@ -11,6 +11,9 @@ enum RecordState {
     /// Given up: rejected, delivered too often, or nothing a consumer may see.
     ARCHIVED(4);
 
+    /// What Apache Kafka stores while it writes a record's dead letter (KIP-1191).
+    private static final byte ARCHIVING_ID = 3;
+
     private final byte id;
 
     RecordState(int id) {
@@ -22,14 +25,12 @@ enum RecordState {
         return id;
     }
 
-    /// @throws IllegalArgumentException if no state has the number
-    static RecordState forId(byte id) {
-        for (RecordState state : values()) {
-            if (state.id == id) {
-                return state;
-            }
+    /// What a record is to a new leader who finds this number in the stored state. No lock outlives its leader.
+    static RecordState restored(byte id) {
+        if (id == ACKNOWLEDGED.id) {
+            return ACKNOWLEDGED;
         }
-        throw new IllegalArgumentException("no state of records has the number " + id);
+        return id == ARCHIVED.id || id == ARCHIVING_ID ? ARCHIVED : AVAILABLE;
     }
 
     /// Whether nothing can change it any more.

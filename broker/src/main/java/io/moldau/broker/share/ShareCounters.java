@@ -14,6 +14,8 @@ public final class ShareCounters {
     private final LongAdder renewed = new LongAdder();
     private final LongAdder timedOut = new LongAdder();
     private final LongAdder exhausted = new LongAdder();
+    private final LongAdder lettersWritten = new LongAdder();
+    private final LongAdder lettersLost = new LongAdder();
 
     void delivered(List<AcquiredRecords> records) {
         records.forEach(it -> delivered.add(it.last() - it.first() + 1));
@@ -34,11 +36,16 @@ public final class ShareCounters {
         }
     }
 
-    void timedOut(InFlightRecords.Unlocked unlocked) {
-        unlocked.spans().forEach(it -> timedOut.add(it.last() - it.first() + 1));
-        if (unlocked.dead() != null) {
-            unlocked.dead().spans().forEach(it -> timedOut.add(it.last() - it.first() + 1));
-        }
+    void timedOut(long records) {
+        timedOut.add(records);
+    }
+
+    void lettersWritten(long records) {
+        lettersWritten.add(records);
+    }
+
+    void lettersLost(long records) {
+        lettersLost.add(records);
     }
 
     void exhausted(long records) {
@@ -74,5 +81,14 @@ public final class ShareCounters {
     /// Records that came back from their last allowed delivery, and are not delivered again.
     public long exhausted() {
         return exhausted.sum();
+    }
+
+    public long lettersWritten() {
+        return lettersWritten.sum();
+    }
+
+    /// Records that were given up without the dead letter that their group asks for.
+    public long lettersLost() {
+        return lettersLost.sum();
     }
 }

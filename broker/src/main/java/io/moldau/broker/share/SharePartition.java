@@ -11,6 +11,7 @@ import io.moldau.broker.share.InFlightRecords.Verdict;
 import io.moldau.broker.share.RecordRun.Lock;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,12 +64,22 @@ public final class SharePartition implements PartitionWatcher {
     /// @param exact never more than `maxRecords`, though it takes a batch apart (KIP-1206)
     public record Demand(String memberId, int maxRecords, int batchSize, boolean exact) {}
 
+    /// What metrics tell of it.
+    ///
+    /// @param inFlight records between the group's start and end offset
+    /// @param runs how many [RecordRun]s these are
+    /// @param timedOut records whose lock has run out since the state was loaded
+    public record Figures(String groupId, TopicPartition partition, long inFlight, int runs, long timedOut) {}
+
     /// Changes that wait to be written down.
     private record Unwritten(Verdict.@Nullable Accepted accepted, List<Span> spans, CompletableFuture<Answer> answer) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
 
-    private static final long LOAD_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// After so many failed writes in a row only news brings another: the group may be gone.
+    private static final int WRITE_TRIES = 10;
 
     private static final PartitionWatcher[] NONE = {};
 
@@ -84,10 +96,21 @@ public final class SharePartition implements PartitionWatcher {
     private @Nullable Answer failure;
     private int users;
     private volatile boolean over;
-    private int lettersUnderWay;
+
+    /// Changes that are decided and not yet among the [#unwritten]: they may wait for their letters.
+    private int changesUnderWay;
+
+    /// In a row. After one, the next write tells everything.
+    private int failedWrites;
+
+    private boolean retryScheduled;
+    private long timedOut;
     private boolean writing;
     private List<Unwritten> unwritten = new ArrayList<>();
     private @Nullable TimerTask expiry;
+
+    /// Of the last read; null before the first.
+    private volatile FetchedRecords.@Nullable Density density;
 
     /// Written under the monitor.
     private volatile PartitionWatcher[] watchers = NONE;
@@ -142,18 +165,18 @@ public final class SharePartition implements PartitionWatcher {
 
     /// The state is forgotten when nobody is interested, but not before all of it is written down.
     private void endIfUnused() {
-        synchronized (this) {
-            if (over || users > 0 || lettersUnderWay > 0 || writing || !unwritten.isEmpty()) {
-                return;
-            }
-        }
-        end();
+        endIf(() -> users == 0 && changesUnderWay == 0 && !writing && !owesWrite() && unwritten.isEmpty());
     }
 
     void end() {
+        endIf(() -> true);
+    }
+
+    /// @param due asked under the monitor, so that nobody enters between the look and the end
+    private void endIf(BooleanSupplier due) {
         List<Unwritten> lost;
         synchronized (this) {
-            if (over) {
+            if (over || !due.getAsBoolean()) {
                 return;
             }
             over = true;
@@ -213,10 +236,16 @@ public final class SharePartition implements PartitionWatcher {
 
     private void loadLater(String reason) {
         LOG.debug("Share state is loaded again soon key={} reason={}", key, reason);
-        services.timer()
-                .schedule(
-                        services.time().nanoseconds() + LOAD_AGAIN_NANOS,
-                        () -> services.background().execute(this::loadAgain));
+        retrySoon(this::loadAgain);
+    }
+
+    private void retrySoon(Runnable task) {
+        if (!over) {
+            services.timer()
+                    .schedule(
+                            services.time().nanoseconds() + RETRY_NANOS,
+                            () -> services.background().execute(task));
+        }
     }
 
     private void loadAgain() {
@@ -249,8 +278,10 @@ public final class SharePartition implements PartitionWatcher {
             writing = true;
             now = unwritten;
             unwritten = new ArrayList<>();
-            snapshot = records.snapshot(
-                    now.stream().flatMap(it -> it.spans().stream()).toList());
+            snapshot = failedWrites > 0
+                    ? records.wholeSnapshot()
+                    : records.snapshot(
+                            now.stream().flatMap(it -> it.spans().stream()).toList());
         }
         stored.write(snapshot).thenAccept(answer -> written(now, answer));
     }
@@ -258,6 +289,11 @@ public final class SharePartition implements PartitionWatcher {
     private void written(List<Unwritten> now, Answer answer) {
         synchronized (this) {
             writing = false;
+            failedWrites = answer.error() == Errors.NONE ? 0 : failedWrites + 1;
+            if (owesWrite() && !retryScheduled) {
+                retryScheduled = true;
+                retrySoon(this::writeAgain);
+            }
             InFlightRecords current = records;
             if (current != null) {
                 for (Unwritten it : now) {
@@ -280,6 +316,31 @@ public final class SharePartition implements PartitionWatcher {
         tell(0);
     }
 
+    /// Under the monitor.
+    private boolean owesWrite() {
+        return failedWrites > 0 && failedWrites < WRITE_TRIES;
+    }
+
+    /// Nobody repeats that a lock has ended or where the group begins, and the next leader needs to know both.
+    private void writeAgain() {
+        synchronized (this) {
+            retryScheduled = false;
+            if (owesWrite() && !writing) {
+                unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
+            }
+        }
+        write();
+    }
+
+    synchronized Figures figures() {
+        return new Figures(
+                key.groupId(),
+                partition.topicPartition(),
+                inFlight(),
+                records == null ? 0 : records.runCount(),
+                timedOut);
+    }
+
     /// How many records are between the group's start and end offset here.
     synchronized long inFlight() {
         return records == null ? 0 : records.endOffset() - records.startOffset();
@@ -295,6 +356,12 @@ public final class SharePartition implements PartitionWatcher {
         }
     }
 
+    /// How many bytes of the log probably hold so many records.
+    public long bytesFor(int count) {
+        FetchedRecords.Density last = density;
+        return last == null ? Long.MAX_VALUE : last.bytesFor(count);
+    }
+
     /// Locks records for a member, out of those that were read.
     ///
     /// @param readFrom what [#nextOffset] said before the read
@@ -308,6 +375,7 @@ public final class SharePartition implements PartitionWatcher {
                 settings.partitionMaxRecordLocks(key.groupId()),
                 settings.deliveryCountLimit(key.groupId()),
                 lockNanos());
+        density = read.density();
         List<AcquiredRecords> acquired;
         synchronized (this) {
             if (records == null || over) {
@@ -351,6 +419,10 @@ public final class SharePartition implements PartitionWatcher {
                 return refused(Errors.INVALID_RECORD_STATE, "nothing has been delivered yet");
             }
             verdict = records.acknowledge(memberId, all, terms, services.time().nanoseconds());
+            if (verdict instanceof Verdict.Accepted accepted
+                    && !accepted.spans().isEmpty()) {
+                changesUnderWay++;
+            }
             services.counters().exhausted(records.takeExhausted());
         }
         return switch (verdict) {
@@ -375,12 +447,9 @@ public final class SharePartition implements PartitionWatcher {
             writeDown(accepted, answer);
             return answer;
         }
-        synchronized (this) {
-            lettersUnderWay++;
-        }
+
         services.letters().write(key.groupId(), partition, accepted.dead()).thenRun(() -> {
             synchronized (this) {
-                lettersUnderWay--;
                 if (records != null) {
                     records.lettersWritten(accepted);
                 }
@@ -393,6 +462,7 @@ public final class SharePartition implements PartitionWatcher {
     private void writeDown(Verdict.Accepted accepted, CompletableFuture<Answer> answer) {
         boolean late;
         synchronized (this) {
+            changesUnderWay--;
             late = over;
             if (!late) {
                 unwritten.add(new Unwritten(accepted, accepted.spans(), answer));
@@ -415,7 +485,8 @@ public final class SharePartition implements PartitionWatcher {
         unlock((current, terms) -> {
             expiry = null;
             Unlocked unlocked = current.expire(terms, services.time().nanoseconds());
-            services.counters().timedOut(unlocked);
+            timedOut += unlocked.count();
+            services.counters().timedOut(unlocked.count());
             expireAt(current.nextToExpire());
             return unlocked;
         });
@@ -432,6 +503,9 @@ public final class SharePartition implements PartitionWatcher {
                 return CompletableFuture.completedFuture(Answer.ACCEPTED);
             }
             unlocked = how.apply(records, terms);
+            if (unlocked.dead() != null) {
+                changesUnderWay++;
+            }
             services.counters().exhausted(records.takeExhausted());
             if (unlocked.spans().isEmpty()) {
                 answer.complete(Answer.ACCEPTED);

@@ -43,6 +43,11 @@ public final class SharePartitions implements AutoCloseable {
         return all.values().stream().mapToLong(SharePartition::inFlight).sum();
     }
 
+    /// Of no more than so many.
+    public List<SharePartition.Figures> figures(int most) {
+        return all.values().stream().limit(most).map(SharePartition::figures).toList();
+    }
+
     public ShareCounters counters() {
         return services.counters();
     }

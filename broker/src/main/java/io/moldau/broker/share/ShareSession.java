@@ -20,6 +20,9 @@ public final class ShareSession {
     public static final int INITIAL_EPOCH = 0;
     public static final int FINAL_EPOCH = -1;
 
+    /// Partitions that are served are bounded by what the node leads; others a member could make up without end.
+    public static final int MOST_UNSERVED = 10_000;
+
     public record Key(String groupId, String memberId) {}
 
     /// A partition as share consumers name it.
@@ -37,6 +40,7 @@ public final class ShareSession {
     private int epoch = 1;
     private boolean closed;
     private @Nullable Runnable waiting;
+    private Runnable whenOver = () -> {};
 
     /// Written by the cache, under its monitor.
     private volatile long lastUsedNanos;
@@ -69,7 +73,9 @@ public final class ShareSession {
     }
 
     /// What the request adds and leaves out.
-    public synchronized void update(ShareFetchRequestData request) {
+    ///
+    /// @return whether the session stays within [#MOST_UNSERVED]
+    public synchronized boolean update(ShareFetchRequestData request) {
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var id = new PartitionId(topic.topicId(), partition.partitionIndex());
@@ -79,6 +85,11 @@ public final class ShareSession {
         for (var topic : request.forgottenTopicsData()) {
             topic.partitions().forEach(partition -> fetched.remove(new PartitionId(topic.topicId(), partition)));
         }
+        return fetched.size() - entered.size() <= MOST_UNSERVED;
+    }
+
+    synchronized int size() {
+        return fetched.size();
     }
 
     public synchronized Collection<PartitionId> fetched() {
@@ -140,12 +151,25 @@ public final class ShareSession {
         }
     }
 
+    /// Runs when the session is closed or replaced, under its monitor; at once if it is.
+    public synchronized void whenOver(Runnable action) {
+        if (closed) {
+            action.run();
+        } else {
+            whenOver = action;
+        }
+    }
+
     /// Takes the place of the same member's session before, with all it holds.
     void succeed(ShareSession before) {
         Map<PartitionId, SharePartition> held = before.retire();
         synchronized (this) {
-            entered.putAll(held);
+            if (!closed) {
+                entered.putAll(held);
+                return;
+            }
         }
+        release(held);
     }
 
     private Map<PartitionId, SharePartition> retire() {
@@ -153,6 +177,7 @@ public final class ShareSession {
         Map<PartitionId, SharePartition> held;
         synchronized (this) {
             closed = true;
+            whenOver.run();
             waits = waiting;
             waiting = null;
             held = Map.copyOf(entered);
@@ -168,8 +193,12 @@ public final class ShareSession {
     ///
     /// @return done when that is written down
     CompletableFuture<Void> close() {
+        return release(retire());
+    }
+
+    private CompletableFuture<Void> release(Map<PartitionId, SharePartition> held) {
         var released = new ArrayList<CompletableFuture<?>>();
-        for (SharePartition it : retire().values()) {
+        for (SharePartition it : held.values()) {
             released.add(it.release(key.memberId()));
             it.leave();
         }

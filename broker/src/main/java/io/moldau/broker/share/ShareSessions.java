@@ -99,6 +99,15 @@ public final class ShareSessions implements AutoCloseable {
         return sessions.size();
     }
 
+    /// Partitions that all sessions together fetch.
+    public long fetchedPartitions() {
+        return all().stream().mapToLong(ShareSession::size).sum();
+    }
+
+    private synchronized List<ShareSession> all() {
+        return List.copyOf(sessions.values());
+    }
+
     /// How many have lost their place to another.
     public synchronized long evictions() {
         return evictions;

@@ -77,7 +77,7 @@ final class StoredState {
             runs.add(RecordRun.settled(
                     batch.firstOffset(),
                     batch.lastOffset(),
-                    RecordState.forId(batch.deliveryState()),
+                    RecordState.restored(batch.deliveryState()),
                     batch.deliveryCount()));
         }
         return new Loaded.Found(it.stateEpoch(), it.startOffset(), runs);

@@ -228,6 +228,32 @@ class InFlightRecordsTest {
         assertThat(restored.startOffset()).isEqualTo(next);
     }
 
+    /// The coordinator would keep "available after two deliveries" over "given up after one".
+    @Test
+    void whatIsGivenUpBesideOthersIsWrittenWithItsCount() {
+        acquire("a", TERMS, batch(0, 2));
+        settle("a", all(1, 1, 3), all(2, 2, 2));
+        acquire("b", TERMS, batch(0, 2));
+        settle("b", all(2, 2, 2));
+        acquire("b", TERMS, batch(0, 2));
+        var spans = records.release("b", new UnlockTerms(3, false)).spans();
+        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(2, 2, RecordState.ARCHIVED, 3));
+    }
+
+    @Test
+    void aDeliveryCountsThoughTheNextBeginsBeforeItIsWritten() {
+        acquire("a", TERMS, batch(0, 4));
+        var spans = records.expire(UNLOCK, 30).spans();
+        acquire("b", TERMS, batch(0, 4));
+        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(0, 4, RecordState.AVAILABLE, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, AVAILABLE", "1, AVAILABLE", "2, ACKNOWLEDGED", "3, ARCHIVED", "4, ARCHIVED"})
+    void everyStateThatKafkaStoresIsUnderstood(byte id, RecordState state) {
+        assertThat(RecordState.restored(id)).isEqualTo(state);
+    }
+
     // --- beside a list of records ---
 
     /// One record as the model has it.

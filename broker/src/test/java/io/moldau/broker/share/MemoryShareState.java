@@ -37,6 +37,13 @@ public final class MemoryShareState implements ShareGroupState {
         failure = error;
     }
 
+    /// What is stored of a record in the only partition of a topic; 0 if nothing.
+    public synchronized int deliveryCount(String group, Uuid topic, long offset) {
+        Kept kept = all.get(new Key(group, topic, 0));
+        var batch = kept == null ? null : kept.records.get(offset);
+        return batch == null ? 0 : batch.deliveryCount();
+    }
+
     /// Where the group begins in the only partition of a topic; -1 if it has never been there.
     public synchronized long startOffset(String group, Uuid topic) {
         Kept kept = all.get(new Key(group, topic, 0));

@@ -47,8 +47,8 @@ final class Metrics {
             "moldau_scrape_seconds", "How long the scrape before this one took to collect, without writing it out.");
     static final MetricDefinition LEFT_OFF = gauge(
             "moldau_metrics_left_off",
-            "How many partitions, topics, groups, group_partitions or quotas have no metrics of their own, since the"
-                    + " limits `moldau.metrics.max.*` are reached.",
+            "How many partitions, topics, groups, group_partitions, share_partitions or quotas have no metrics of their"
+                    + " own, since the limits `moldau.metrics.max.*` are reached.",
             "what");
 
     static final MetricDefinition NODE_TIME = gauge(
@@ -830,6 +830,9 @@ final class Metrics {
     static final MetricDefinition STREAMS_GROUP_REBALANCES = counter(
             "kafka_server_group_coordinator_metrics_streams_group_rebalance_total",
             "How often streams groups began to divide their tasks anew.");
+    static final MetricDefinition TOPOLOGY_DESCRIPTION_BYTES = gauge(
+            "moldau_streams_topology_descriptions_bytes",
+            "What this node keeps of the descriptions that streams groups give of their topologies.");
     static final MetricDefinition GROUP_STATE =
             gauge("moldau_consumergroup_state", "1 for the state a group is in.", GROUP, "state");
     static final MetricDefinition GROUP_MEMBERS = gauge("kafka_consumergroup_members", "Members of a group.", GROUP);
@@ -902,6 +905,7 @@ final class Metrics {
                 CLASSIC_GROUP_REBALANCES,
                 SHARE_GROUP_REBALANCES,
                 STREAMS_GROUP_REBALANCES,
+                TOPOLOGY_DESCRIPTION_BYTES,
                 GROUP_STATE,
                 GROUP_MEMBERS,
                 GROUP_OFFSET,
@@ -1014,11 +1018,36 @@ final class Metrics {
             "Records that members have acknowledged, by what they said.",
             "ackType");
     static final MetricDefinition SHARE_TIMED_OUT = counter(
-            "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
-            "Records whose lock ran out before they were acknowledged.");
+            "moldau_share_records_timed_out_total", "Records whose lock ran out before they were acknowledged.");
     static final MetricDefinition SHARE_EXHAUSTED = counter(
             "moldau_share_records_exhausted_total",
             "Records that came back from their last allowed delivery, and are not delivered again.");
+    static final MetricDefinition SHARE_SESSION_PARTITIONS = gauge(
+            "kafka_server_sharesessioncache_sharepartitionscount",
+            "Partitions that all share sessions together fetch.");
+    static final MetricDefinition SHARE_LETTERS =
+            counter("moldau_share_dead_letters_total", "Dead letters that were written.");
+    static final MetricDefinition SHARE_LETTERS_LOST = counter(
+            "moldau_share_dead_letters_lost_total",
+            "Records given up without the dead letter that their group asks for; the log says why.");
+    static final MetricDefinition SHARE_PARTITION_IN_FLIGHT = gauge(
+            "kafka_server_sharepartitionmetrics_inflightmessagecount",
+            "Records of a partition from the first a group is not done with to the last it was given.",
+            "group",
+            "topic",
+            "partition");
+    static final MetricDefinition SHARE_PARTITION_RUNS = gauge(
+            "kafka_server_sharepartitionmetrics_inflightbatchcount",
+            "Runs of these records that the group has treated alike.",
+            "group",
+            "topic",
+            "partition");
+    static final MetricDefinition SHARE_PARTITION_TIMED_OUT = counter(
+            "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
+            "Records of a partition whose lock ran out, since this node loaded the group's state.",
+            "group",
+            "topic",
+            "partition");
 
     static {
         area(
@@ -1030,7 +1059,13 @@ final class Metrics {
                 SHARE_DELIVERED,
                 SHARE_ACKNOWLEDGED,
                 SHARE_TIMED_OUT,
-                SHARE_EXHAUSTED);
+                SHARE_EXHAUSTED,
+                SHARE_SESSION_PARTITIONS,
+                SHARE_LETTERS,
+                SHARE_LETTERS_LOST,
+                SHARE_PARTITION_IN_FLIGHT,
+                SHARE_PARTITION_RUNS,
+                SHARE_PARTITION_TIMED_OUT);
     }
 
     // ---- share coordinators

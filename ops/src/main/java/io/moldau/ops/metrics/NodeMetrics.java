@@ -132,7 +132,9 @@ public final class NodeMetrics implements AutoCloseable {
             sources.add(transactions);
             sources.add(clients);
             sources.add(new TransactionSource(broker.transactions()));
-            sources.add(new ShareDeliverySource(broker.shareSessions()));
+            sources.add(
+                    new ShareDeliverySource(broker.shareSessions(), config.get(MoldauKeys.METRICS_GROUP_PARTITIONS)));
+            sources.add(new StreamsSource(broker.groups()));
             sources.add(new ShareSource(broker));
             sources.add(new ReplicaSource(view, broker, config.get(MoldauKeys.METRICS_PARTITIONS)));
         }

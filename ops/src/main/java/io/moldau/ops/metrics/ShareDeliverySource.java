@@ -7,9 +7,12 @@ import io.moldau.broker.share.ShareSessions;
 final class ShareDeliverySource implements MetricSource {
 
     private final ShareSessions sessions;
+    private final int mostPartitions;
 
-    ShareDeliverySource(ShareSessions sessions) {
+    /// @param mostPartitions how many have metrics of their own
+    ShareDeliverySource(ShareSessions sessions, int mostPartitions) {
         this.sessions = sessions;
+        this.mostPartitions = mostPartitions;
     }
 
     @Override
@@ -26,5 +29,19 @@ final class ShareDeliverySource implements MetricSource {
         into.add(Metrics.SHARE_ACKNOWLEDGED, counters.renewed(), "RENEW");
         into.add(Metrics.SHARE_TIMED_OUT, counters.timedOut());
         into.add(Metrics.SHARE_EXHAUSTED, counters.exhausted());
+        into.add(Metrics.SHARE_SESSION_PARTITIONS, sessions.fetchedPartitions());
+        into.add(Metrics.SHARE_LETTERS, counters.lettersWritten());
+        into.add(Metrics.SHARE_LETTERS_LOST, counters.lettersLost());
+        into.add(Metrics.LEFT_OFF, Math.max(0, sessions.partitions().size() - mostPartitions), "share_partitions");
+        for (var it : sessions.partitions().figures(mostPartitions)) {
+            var labels = Samples.labels(
+                    Metrics.SHARE_PARTITION_IN_FLIGHT,
+                    it.groupId(),
+                    it.partition().topic(),
+                    Integer.toString(it.partition().partition()));
+            into.addLabelled(Metrics.SHARE_PARTITION_IN_FLIGHT, labels, it.inFlight());
+            into.addLabelled(Metrics.SHARE_PARTITION_RUNS, labels, it.runs());
+            into.addLabelled(Metrics.SHARE_PARTITION_TIMED_OUT, labels, it.timedOut());
+        }
     }
 }

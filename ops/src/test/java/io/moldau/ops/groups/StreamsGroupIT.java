@@ -9,10 +9,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.StreamsGroupTopologyDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -44,7 +48,10 @@ class StreamsGroupIT {
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void countsAreExactWhileInstancesComeAndGo() throws Exception {
         try (var node = NodeProcess.start(
-                        folder.resolve("data"), "admin.listener=", "group.streams.initial.rebalance.delay.ms=0");
+                        folder.resolve("data"),
+                        "admin.listener=",
+                        "group.streams.initial.rebalance.delay.ms=0",
+                        "moldau.streams.topology.descriptions.max.bytes=65536");
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             admin.createTopics(List.of(new NewTopic(WORDS, 4, (short) 1), new NewTopic(COUNTS, 1, (short) 1)))
                     .all()
@@ -52,6 +59,7 @@ class StreamsGroupIT {
             try (var first = start(node.bootstrap(), "first")) {
                 write(node.bootstrap(), 0);
                 awaitCounts(node.bootstrap(), EACH);
+                awaitDescription(admin);
                 try (var second = start(node.bootstrap(), "second")) {
                     Await.until(
                             "both to run",
@@ -74,6 +82,29 @@ class StreamsGroupIT {
                     .anyMatch(topic -> topic.startsWith(APPLICATION) && topic.endsWith("-repartition"))
                     .anyMatch(topic -> topic.startsWith(APPLICATION) && topic.endsWith("-changelog"));
         }
+    }
+
+    /// The application is asked what it does, and administrators are told (KIP-1331).
+    private static void awaitDescription(Admin admin) throws Exception {
+        Await.until(
+                "the topology's description", PATIENCE, () -> description(admin).isPresent(), () -> "");
+        var parts = description(admin).orElseThrow().subtopologies();
+        assertThat(parts).hasSize(2);
+        assertThat(parts.stream().flatMap(part -> part.nodes().stream()))
+                .anyMatch(it -> it instanceof StreamsGroupTopologyDescription.Source source
+                        && source.topics().contains(WORDS))
+                .anyMatch(it -> it instanceof StreamsGroupTopologyDescription.Processor step
+                        && !step.stores().isEmpty())
+                .anyMatch(it -> it instanceof StreamsGroupTopologyDescription.Sink sink
+                        && sink.topic().equals(Optional.of(COUNTS)));
+    }
+
+    private static Optional<StreamsGroupTopologyDescription> description(Admin admin) throws Exception {
+        var groups = admin.describeStreamsGroups(
+                        List.of(APPLICATION), new DescribeStreamsGroupsOptions().includeTopologyDescription(true))
+                .all()
+                .get();
+        return Objects.requireNonNull(groups.get(APPLICATION)).topologyDescription();
     }
 
     private static boolean isRunning(KafkaStreams streams) {

@@ -36,4 +36,12 @@ final class AnswerQuota {
         }
         return 0;
     }
+
+    /// Counts records that are sent in any case, since they are locked for the client. Its next request waits for them.
+    static void add(RequestContext context, long recordBytes, long nowNanos) {
+        Allowance fetch = context.allowances().fetch();
+        if (fetch != null) {
+            fetch.use(recordBytes, nowNanos);
+        }
+    }
 }

@@ -25,8 +25,10 @@ import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +63,11 @@ final class PendingShareFetch implements PartitionWatcher {
     private static final int WAITING = 2;
     private static final int DONE = 3;
 
-    /// So much of a partition is read for one answer. All of it is in memory, since it is looked through.
+    /// The most of a partition that is read for one answer. All of it is in memory, since it is looked through.
     private static final int READ_BYTES = 1 << 20;
+
+    /// Up to here a read costs too little to be cut down to what the member probably takes.
+    private static final int SMALL_READ_BYTES = 64 << 10;
 
     /// A partition that may have something for the group.
     private record Source(PartitionId id, SharePartition share, long from) {}
@@ -78,7 +83,7 @@ final class PendingShareFetch implements PartitionWatcher {
     private final AtomicInteger state = new AtomicInteger(RUNNING);
 
     /// Owned by whoever runs.
-    private final List<SharePartition> watched = new ArrayList<>();
+    private final Set<SharePartition> watched = new HashSet<>();
 
     private boolean watching;
 
@@ -245,8 +250,7 @@ final class PendingShareFetch implements PartitionWatcher {
             }
             try {
                 SharePartition share = share(id);
-                if (watching && !watched.contains(share)) {
-                    watched.add(share);
+                if (watching && watched.add(share)) {
                     share.watch(this);
                 }
                 long from = share.nextOffset();
@@ -296,42 +300,56 @@ final class PendingShareFetch implements PartitionWatcher {
 
     /// @return whether there was something, though nothing that this member gets: the next look finds more
     private boolean fetch(List<Source> sources) {
-        var reads = new ArrayList<Read>();
-        long total = 0;
-        for (Source source : sources) {
-            if (total >= terms.maxBytes() && !reads.isEmpty()) {
-                break;
-            }
-            Read read = read(source, (int) Math.clamp(terms.maxBytes() - total, 0, READ_BYTES), reads.isEmpty());
-            if (read != null) {
-                reads.add(read);
-                total += read.bytes();
-            }
-        }
-        if (reads.isEmpty()) {
+        int wanted = terms.demand().maxRecords();
+        if (gone || wanted <= 0 || sources.isEmpty() || !(over || hasMinBytes(sources))) {
             return false;
         }
-        if (gone || (total < terms.minBytes() && !over)) {
-            reads.forEach(read -> read.records().release());
-            return false;
-        }
-        int throttleMs =
-                AnswerQuota.use(context, total, reads.size(), services.time().nanoseconds());
+        int throttleMs = AnswerQuota.use(context, 0, 1, services.time().nanoseconds());
         if (throttleMs > 0) {
-            reads.forEach(read -> read.records().release());
             answer.throttled(throttleMs);
             return false;
         }
-        int left = terms.demand().maxRecords();
-        for (Read read : reads) {
-            left -= acquire(read, left);
+        int left = wanted;
+        long loaded = 0;
+        for (Source source : sources) {
+            if (left <= 0 || (loaded > 0 && loaded >= terms.maxBytes())) {
+                break;
+            }
+            int enough = Math.clamp(source.share().bytesFor(left), SMALL_READ_BYTES, READ_BYTES);
+            Read read = read(source, Math.clamp(terms.maxBytes() - loaded, 0, enough), loaded == 0);
+            if (read != null) {
+                loaded += read.bytes();
+                left -= acquire(read, left);
+            }
         }
-        return left == terms.demand().maxRecords() && left > 0;
+        return loaded > 0 && left == wanted;
+    }
+
+    /// Counts by where records lie, and loads none.
+    private boolean hasMinBytes(List<Source> sources) {
+        if (terms.minBytes() <= 1) {
+            return true;
+        }
+        long total = 0;
+        for (Source source : sources) {
+            if (!(locate(source, terms.maxBytes(), true) instanceof PartitionRead.Data data)) {
+                return true; // the read tells what is wrong
+            }
+            total += data.records().sizeInBytes();
+            FileReads.release(data.records());
+            if (total >= terms.minBytes()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private PartitionRead locate(Source source, int maxBytes, boolean atLeastOne) {
+        return source.share().partition().read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true);
     }
 
     private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne) {
-        Partition partition = source.share().partition();
-        switch (partition.read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true)) {
+        switch (locate(source, maxBytes, atLeastOne)) {
             case PartitionRead.Data data
             when data.records().sizeInBytes() > 0 -> {
                 RecordBytes ready;
@@ -344,7 +362,10 @@ final class PendingShareFetch implements PartitionWatcher {
                 try {
                     FetchedRecords records =
                             FetchedRecords.of(ready, data.aborted() == null ? List.of() : data.aborted());
-                    return new Read(source, records, ready.sizeInBytes());
+                    if (!records.isEmpty()) {
+                        return new Read(source, records, ready.sizeInBytes());
+                    }
+                    records.release();
                 } catch (MalformedMessageException e) {
                     FileReads.release(ready);
                     answer.failed(source.id(), Errors.CORRUPT_MESSAGE, e.getMessage());
@@ -362,13 +383,11 @@ final class PendingShareFetch implements PartitionWatcher {
     private int acquire(Read read, int most) {
         Source source = read.source();
         Demand demand = terms.demand();
-        List<AcquiredRecords> acquired = most <= 0
-                ? List.of()
-                : session.acquire(
-                        source.share(),
-                        new Demand(demand.memberId(), most, demand.batchSize(), demand.exact()),
-                        source.from(),
-                        read.records());
+        List<AcquiredRecords> acquired = session.acquire(
+                source.share(),
+                new Demand(demand.memberId(), most, demand.batchSize(), demand.exact()),
+                source.from(),
+                read.records());
         if (acquired.isEmpty()) {
             read.records().release();
             return 0;
@@ -377,6 +396,7 @@ final class PendingShareFetch implements PartitionWatcher {
                 .between(acquired.getFirst().first(), acquired.getLast().last());
         answer.acquired(source.id(), records, acquired);
         source.share().partition().traffic().fetched(records.sizeInBytes());
+        AnswerQuota.add(context, records.sizeInBytes(), services.time().nanoseconds());
         session.served(source.id());
         long count = 0;
         for (AcquiredRecords it : acquired) {

@@ -44,7 +44,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
                     "a request that renews locks fetches nothing: MaxWaitMs, MinBytes, MaxBytes and MaxRecords must be 0");
         }
         Map<PartitionId, List<Acknowledgement>> acknowledged = acknowledgements(request);
-        ShareSession session = session(sender, request, !acknowledged.isEmpty());
+        ShareSession session = session(context, sender, request, !acknowledged.isEmpty());
         boolean last = request.shareSessionEpoch() == ShareSession.FINAL_EPOCH;
         var results = new ShareAcknowledgements(acknowledged, request.isRenewAck())
                 .carryOut(context, services.partitions(), session);
@@ -61,7 +61,8 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
         });
     }
 
-    private ShareSession session(ShareSession.Key sender, ShareFetchRequestData request, boolean acknowledges) {
+    private ShareSession session(
+            RequestContext context, ShareSession.Key sender, ShareFetchRequestData request, boolean acknowledges) {
         long now = services.time().nanoseconds();
         if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
             if (acknowledges) {
@@ -69,14 +70,26 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
                         Errors.INVALID_REQUEST, "nothing can be acknowledged by the first request of a session");
             }
             ShareSession opened = services.sessions().open(sender, now);
-            opened.update(request);
+            opened.whenOver(
+                    context.whenConnectionCloses(() -> services.sessions().close(opened)));
+            update(opened, request);
             return opened;
         }
         ShareSession session = services.sessions().next(sender, request.shareSessionEpoch(), now);
         if (request.shareSessionEpoch() != ShareSession.FINAL_EPOCH) {
-            session.update(request);
+            update(session, request);
         }
         return session;
+    }
+
+    private void update(ShareSession session, ShareFetchRequestData request) {
+        if (!session.update(request)) {
+            services.sessions().close(session);
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "the session names more than " + ShareSession.MOST_UNSERVED
+                            + " partitions that this broker has not served it; fetch each from its leader");
+        }
     }
 
     private static Map<PartitionId, List<Acknowledgement>> acknowledgements(ShareFetchRequestData request) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.coordinator.group.share.ShareMember;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.share.ShareSession;
 import io.moldau.common.ApiException;
@@ -16,8 +17,6 @@ final class ShareRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareRequests.class);
 
-    private static final int LONGEST_MEMBER_ID = 36;
-
     private ShareRequests() {}
 
     /// Whose session a request belongs to.
@@ -30,10 +29,7 @@ final class ShareRequests {
         if (!context.rights().allowGroup(AclOperation.READ, groupId)) {
             throw new ApiException(Errors.GROUP_AUTHORIZATION_FAILED, "no right to read as group '" + groupId + "'");
         }
-        if (memberId == null || memberId.isEmpty() || memberId.length() > LONGEST_MEMBER_ID) {
-            throw new ApiException(Errors.INVALID_REQUEST, "a member id has 1 to " + LONGEST_MEMBER_ID + " characters");
-        }
-        return new ShareSession.Key(groupId, memberId);
+        return new ShareSession.Key(groupId, ShareMember.requireId(memberId));
     }
 
     /// Goes on with a request on its event loop when something it waited for has ended.

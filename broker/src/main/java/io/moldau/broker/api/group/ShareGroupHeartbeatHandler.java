@@ -1,6 +1,7 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.coordinator.group.ShareGroupCoordinator;
+import io.moldau.broker.coordinator.group.share.ShareMember;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
@@ -11,8 +12,6 @@ import io.moldau.wire.message.ShareGroupHeartbeatRequestData;
 /// ShareGroupHeartbeat, version 1 (KIP-932): members join a share group, go on and leave by it.
 final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeartbeatRequestData> {
 
-    private static final int LONGEST_MEMBER_ID = 36;
-
     private final ShareGroupCoordinator coordinator;
 
     ShareGroupHeartbeatHandler(ShareGroupCoordinator coordinator) {
@@ -22,13 +21,7 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
     @Override
     public void handle(RequestContext context, ShareGroupHeartbeatRequestData request) {
         GroupApis.demand(context, AclOperation.READ, request.groupId());
-        int idLength = request.memberId().length();
-        if (idLength == 0 || idLength > LONGEST_MEMBER_ID) {
-            throw new ApiException(
-                    Errors.INVALID_REQUEST,
-                    "A member of a share group gives itself an id of 1 to " + LONGEST_MEMBER_ID + " characters, not of "
-                            + idLength + ".");
-        }
+        ShareMember.requireId(request.memberId());
         var names = request.subscribedTopicNames();
         if (names != null
                 && !names.stream().allMatch(topic -> context.rights().allowTopic(AclOperation.DESCRIBE, topic))) {

@@ -14,7 +14,12 @@ public final class StreamsApis {
     private StreamsApis() {}
 
     /// @param creator of the internal topics of applications
-    public static void register(RequestRouter.Builder router, GroupCoordinator coordinator, TopicCreator creator) {
+    /// @param keepsDescriptions of their topologies
+    public static void register(
+            RequestRouter.Builder router,
+            GroupCoordinator coordinator,
+            TopicCreator creator,
+            boolean keepsDescriptions) {
         router.on(
                         ApiKey.STREAMS_GROUP_HEARTBEAT,
                         StreamsGroupHeartbeatRequestData.class,
@@ -26,6 +31,6 @@ public final class StreamsApis {
                 .on(
                         ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                         StreamsGroupTopologyDescriptionUpdateRequestData.class,
-                        new StreamsGroupTopologyDescriptionUpdateHandler());
+                        new StreamsGroupTopologyDescriptionUpdateHandler(coordinator, keepsDescriptions));
     }
 }

@@ -13,8 +13,7 @@ import io.moldau.wire.message.StreamsGroupDescribeResponseData.TopicInfo;
 import java.util.ArrayList;
 import java.util.stream.Stream;
 
-/// StreamsGroupDescribe, versions 0 and 1 (KIP-1071): 1 can ask for a description of the topology (KIP-1331), which no
-/// group has here.
+/// StreamsGroupDescribe, versions 0 and 1 (KIP-1071): 1 can ask for a description of the topology (KIP-1331).
 final class StreamsGroupDescribeHandler implements RequestHandler<StreamsGroupDescribeRequestData> {
 
     private final GroupCoordinator coordinator;

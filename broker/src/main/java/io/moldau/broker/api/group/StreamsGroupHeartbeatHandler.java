@@ -28,12 +28,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// StreamsGroupHeartbeat, versions 0 and 1 (KIP-1071): 1 has room for larger lags, and for the wish for a description
-/// of
-/// the topology, which this broker never has.
+/// of the topology (KIP-1331).
 ///
 /// Where internal topics of the application are missing, they are created before the answer goes: so it can tell at
-/// once
-/// what went wrong.
+/// once what went wrong.
 final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupHeartbeatRequestData> {
 
     /// How long an answer waits for new topics. Less than a member's session, which this very request has renewed.

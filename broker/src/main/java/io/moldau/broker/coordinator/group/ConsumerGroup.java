@@ -133,11 +133,7 @@ public record ConsumerGroup(
 
     /// @throws ApiException UNKNOWN_MEMBER_ID
     ConsumerGroupMember member(String memberId) {
-        var member = members.get(memberId);
-        if (member == null) {
-            throw new ApiException(Errors.UNKNOWN_MEMBER_ID, "Group " + groupId + " has no member '" + memberId + "'.");
-        }
-        return member;
+        return RecordedMembers.require(groupId, memberId, members.get(memberId));
     }
 
     /// @param instanceId null for a dynamic member
@@ -147,23 +143,13 @@ public record ConsumerGroup(
             return member(memberId);
         }
         var member = instance(instanceId);
-        if (!member.id().equals(memberId)) {
-            throw new ApiException(
-                    Errors.FENCED_INSTANCE_ID,
-                    "Instance " + instanceId + " of group " + groupId + " is member " + member.id()
-                            + " by now, no longer " + memberId + ".");
-        }
+        RecordedMembers.requireHolder(groupId, instanceId, member.id(), memberId);
         return member;
     }
 
     /// @throws ApiException UNKNOWN_MEMBER_ID
     ConsumerGroupMember instance(String instanceId) {
-        var member = members.ofInstance(instanceId);
-        if (member == null) {
-            throw new ApiException(
-                    Errors.UNKNOWN_MEMBER_ID, "Group " + groupId + " has no instance " + instanceId + ".");
-        }
-        return member;
+        return RecordedMembers.requireInstance(groupId, instanceId, members.ofInstance(instanceId));
     }
 
     /// All topics that somebody subscribes to, by name or by expression.

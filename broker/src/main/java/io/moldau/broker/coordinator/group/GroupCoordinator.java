@@ -12,6 +12,7 @@ import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.Transaction;
 import io.moldau.broker.transaction.TransactionEnd;
 import io.moldau.broker.transaction.TransactionVerification;
+import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -39,6 +40,7 @@ import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import io.moldau.wire.message.StreamsGroupDescribeResponseData;
 import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
+import io.moldau.wire.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.ArrayList;
@@ -175,6 +177,29 @@ public final class GroupCoordinator {
                 request.groupId(),
                 shard -> shard.streamsHeartbeat(context, request, reply, time.milliseconds()),
                 error -> reply.complete(StreamsHeartbeat.error(error, null)));
+    }
+
+    public void storeTopologyDescription(
+            StreamsGroupTopologyDescriptionUpdateRequestData update, Reply<ApiError> reply) {
+        if (!image.get().features().hasStreamsGroups()) {
+            reply.complete(ApiError.of(Errors.UNSUPPORTED_VERSION));
+            return;
+        }
+        submit(
+                update.groupId(),
+                shard -> shard.storeTopologyDescription(update, reply),
+                error -> reply.complete(ApiError.of(error)));
+    }
+
+    /// How much all shards of this node keep of such descriptions.
+    public void topologyDescriptionBytes(Consumer<Long> reply) {
+        Gather.<Integer, Long>all(
+                List.copyOf(runtime.partitions()),
+                (partition, answer) -> runtime.submit(
+                        partition,
+                        shard -> answered(answer, shard.topologyDescriptionBytes()),
+                        error -> answer.complete(0L)),
+                sizes -> reply.accept(sizes.stream().mapToLong(Long::longValue).sum()));
     }
 
     /// Looks up what expressions stand for, and tells the shard that asked.

@@ -18,6 +18,11 @@ public interface GroupSettings {
     /// What only streams groups have.
     StreamsGroupSettings streams(String groupId);
 
+    /// `moldau.streams.topology.descriptions.max.bytes`: for all groups of a shard together; 0 keeps none.
+    default int topologyDescriptionsMaxBytes() {
+        return 0;
+    }
+
     /// The same for every group, and Kafka's defaults for what only streams groups have.
     static GroupSettings fixed(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
         return new Fixed(sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs);

@@ -34,6 +34,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Reply;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
+import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Invariant;
@@ -55,6 +56,7 @@ import io.moldau.wire.message.OffsetDeleteResponseData;
 import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
+import io.moldau.wire.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.Map;
@@ -205,6 +207,18 @@ public final class GroupShard implements CoordinatorShard {
             Reply<StreamsHeartbeat> reply,
             long nowMs) {
         return planned(reply, StreamsHeartbeat::error, out -> streams.heartbeat(context, request, reply, nowMs, out));
+    }
+
+    CoordinatorResult storeTopologyDescription(
+            StreamsGroupTopologyDescriptionUpdateRequestData update, Reply<ApiError> reply) {
+        return planned(reply, ApiError::new, out -> {
+            streams.storeDescription(update);
+            out.answer(reply, ApiError.NONE);
+        });
+    }
+
+    long topologyDescriptionBytes() {
+        return streams.memory().descriptions().bytes();
     }
 
     /// The topics that a group's expressions stand for have been looked up.

@@ -83,11 +83,7 @@ public record ShareGroup(
 
     /// @throws ApiException UNKNOWN_MEMBER_ID
     ShareMember member(String memberId) {
-        var member = members.get(memberId);
-        if (member == null) {
-            throw new ApiException(Errors.UNKNOWN_MEMBER_ID, "Group " + groupId + " has no member '" + memberId + "'.");
-        }
-        return member;
+        return RecordedMembers.require(groupId, memberId, members.get(memberId));
     }
 
     public Map<Uuid, Set<Integer>> target(String memberId) {
@@ -205,12 +201,10 @@ public record ShareGroup(
     }
 
     private ShareGroup withCurrent(String memberId, @Nullable ShareGroupCurrentMemberAssignmentValue value) {
-        if (value != null) {
-            return withMembers(members.plus(memberId, memberOrNew(memberId).with(ShareGroupRecords.current(value))));
-        }
-        // Compaction may have left nothing else of the member.
-        var member = members.get(memberId);
-        return member == null ? this : withMembers(members.plus(memberId, member.with(ShareMember.Assignment.NONE)));
+        return withMembers(
+                value == null
+                        ? RecordedMembers.unassigned(members, memberId, it -> it.with(ShareMember.Assignment.NONE))
+                        : members.plus(memberId, memberOrNew(memberId).with(ShareGroupRecords.current(value))));
     }
 
     /// What removes a member and all that is known of it.

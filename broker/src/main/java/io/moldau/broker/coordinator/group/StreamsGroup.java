@@ -109,11 +109,7 @@ public record StreamsGroup(
 
     /// @throws ApiException UNKNOWN_MEMBER_ID
     StreamsMember member(String memberId) {
-        var member = members.get(memberId);
-        if (member == null) {
-            throw new ApiException(Errors.UNKNOWN_MEMBER_ID, "Group " + groupId + " has no member '" + memberId + "'.");
-        }
-        return member;
+        return RecordedMembers.require(groupId, memberId, members.get(memberId));
     }
 
     /// @param instanceId null for a dynamic member
@@ -122,17 +118,8 @@ public record StreamsGroup(
         if (instanceId == null) {
             return member(memberId);
         }
-        var member = instance(instanceId);
-        if (member == null) {
-            throw new ApiException(
-                    Errors.UNKNOWN_MEMBER_ID, "Group " + groupId + " has no instance " + instanceId + ".");
-        }
-        if (!member.id().equals(memberId)) {
-            throw new ApiException(
-                    Errors.FENCED_INSTANCE_ID,
-                    "Instance " + instanceId + " of group " + groupId + " is member " + member.id()
-                            + " by now, no longer " + memberId + ".");
-        }
+        var member = RecordedMembers.requireInstance(groupId, instanceId, instance(instanceId));
+        RecordedMembers.requireHolder(groupId, instanceId, member.id(), memberId);
         return member;
     }
 
@@ -278,12 +265,10 @@ public record StreamsGroup(
     }
 
     private StreamsGroup withCurrent(String memberId, @Nullable StreamsGroupCurrentMemberAssignmentValue value) {
-        if (value != null) {
-            return withMembers(members.plus(memberId, memberOrNew(memberId).with(StreamsGroupRecords.current(value))));
-        }
-        // Compaction may have left nothing else of the member.
-        var member = members.get(memberId);
-        return member == null ? this : withMembers(members.plus(memberId, member.with(CurrentTasks.NEW)));
+        return withMembers(
+                value == null
+                        ? RecordedMembers.unassigned(members, memberId, it -> it.with(CurrentTasks.NEW))
+                        : members.plus(memberId, memberOrNew(memberId).with(StreamsGroupRecords.current(value))));
     }
 
     /// What removes a member and all that is known of it.

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Shows the streams groups of a shard to administrators: what is committed of them. Owned by its [GroupShard]; pure.
 final class StreamsGroupDescriber {
 
-    /// The description of a topology that only a plug-in could have kept (KIP-1331).
-    private static final byte NO_DESCRIPTION = 1;
+    // Values of TopologyDescriptionStatus (KIP-1331).
+    private static final byte NOT_STORED = 1;
+    private static final byte AVAILABLE = 3;
 
     private final GroupTable groups;
     private final StreamsGroupMemory memory;
@@ -54,7 +55,10 @@ final class StreamsGroupDescriber {
                 .setAssignorName(StickyTaskAssignor.NAME)
                 .setTopology(topology(groupId, group.topology()));
         if (withDescription) {
-            described.setTopologyDescriptionStatus(NO_DESCRIPTION);
+            var description = memory.descriptions().find(groupId);
+            described
+                    .setTopologyDescription(description)
+                    .setTopologyDescriptionStatus(description == null ? NOT_STORED : AVAILABLE);
         }
         group.members().values().forEach(member -> described.members().add(member(group, member)));
         return described;

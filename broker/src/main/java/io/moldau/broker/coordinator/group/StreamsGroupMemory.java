@@ -27,6 +27,11 @@ final class StreamsGroupMemory {
     }
 
     private final Map<String, OfGroup> groups = new HashMap<>();
+    private final TopologyDescriptions descriptions = new TopologyDescriptions();
+
+    TopologyDescriptions descriptions() {
+        return descriptions;
+    }
 
     private OfGroup of(String groupId) {
         return groups.computeIfAbsent(groupId, id -> new OfGroup());
@@ -34,11 +39,12 @@ final class StreamsGroupMemory {
 
     void forget(String groupId) {
         groups.remove(groupId);
+        descriptions.forget(groupId);
     }
 
     /// Forgets groups that there are none of: those that were refused, too.
     void retain(Predicate<String> exists) {
-        groups.keySet().removeIf(groupId -> !exists.test(groupId));
+        groups.keySet().stream().filter(exists.negate()).toList().forEach(this::forget);
     }
 
     // ---- topics ----

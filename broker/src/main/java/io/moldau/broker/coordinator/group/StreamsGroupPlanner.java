@@ -85,6 +85,7 @@ final class StreamsGroupPlanner {
         var target = draft.group().target(holder.id());
         draft.group().memberTombstones(holder.id()).forEach(draft::write);
         draft.out().cancel(new GroupTimer.Revocation(groupId, holder.id()));
+        memory.left(groupId, holder.id(), false);
         var current = holder.current();
         draft.write(StreamsGroupRecords.member(groupId, memberId, holder.metadata()));
         draft.write(StreamsGroupRecords.target(groupId, memberId, target));

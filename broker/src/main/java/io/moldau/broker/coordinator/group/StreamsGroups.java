@@ -17,6 +17,7 @@ import io.moldau.common.Errors;
 import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
 import io.moldau.wire.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import io.moldau.wire.message.StreamsGroupHeartbeatResponseData;
+import io.moldau.wire.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// The streams protocol (KIP-1071): what heartbeats, time-outs and changes of topics do to the groups of one shard.
 /// Owned by its [GroupShard]; groups change by replay alone.
 final class StreamsGroups {
+
+    /// The first version of the heartbeat whose answer can ask for a description of the topology.
+    private static final short DESCRIPTION_VERSION = 1;
 
     private final GroupTable groups;
     private final GroupSurroundings surroundings;
@@ -150,8 +154,15 @@ final class StreamsGroups {
             memory.stop(groupId, member.id());
         }
         keepAlive(groupId, member.id(), out);
-        return new StreamsHeartbeatAnswer(surroundings, memory, draft.group(), checked)
+        var answer = new StreamsHeartbeatAnswer(surroundings, memory, draft.group(), checked)
                 .to(context, request, before, member, owned, delay);
+        if (context.apiVersion() >= DESCRIPTION_VERSION
+                && member.metadata().topologyEpoch() == topology.epoch()
+                && surroundings.settings().topologyDescriptionsMaxBytes() > 0) {
+            answer.response()
+                    .setTopologyDescriptionRequired(memory.descriptions().ask(groupId, nowMs));
+        }
+        return answer;
     }
 
     /// The group as the request finds it: one that is founded by it, or takes the place of a classic one that only has
@@ -235,6 +246,23 @@ final class StreamsGroups {
                 List.of());
     }
 
+    // ---- description of the topology ----
+
+    /// @throws ApiException what the member is told instead
+    void storeDescription(StreamsGroupTopologyDescriptionUpdateRequestData update) {
+        require(!update.memberId().isBlank(), "A description comes from a member: give its MemberId.");
+        require(!update.groupId().isBlank(), "A description is that of a group: give its GroupId.");
+        if (!(groups.find(update.groupId()) instanceof StreamsGroup group)) {
+            throw notFound(update.groupId());
+        }
+        group.member(update.memberId());
+        var topology = group.topology();
+        require(
+                topology != null && topology.epoch() == update.topologyEpoch(),
+                "Group " + group.groupId() + " does not run a topology of epoch " + update.topologyEpoch() + ".");
+        memory.descriptions().store(update, surroundings.settings().topologyDescriptionsMaxBytes());
+    }
+
     // ---- time ----
 
     void onSessionTimeout(StreamsGroup group, String memberId, CoordinatorResult.Builder out) {
@@ -261,8 +289,11 @@ final class StreamsGroups {
         if (groups.find(groupId) instanceof StreamsGroup group
                 && group.topology() != null
                 && !group.members().isEmpty()) {
-            var plan = planner.check(groupId, group.topology()).plan();
-            planner.assignIfDue(new GroupDraft<>(group, out), plan, false, nowMs);
+            // Where topics have changed, the next heartbeat looks again: it has somebody to tell what is wrong.
+            var checked = memory.checked(groupId, group.topology());
+            if (checked != null) {
+                planner.assignIfDue(new GroupDraft<>(group, out), checked.plan(), false, nowMs);
+            }
         }
     }
 

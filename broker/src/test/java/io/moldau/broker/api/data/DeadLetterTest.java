@@ -7,6 +7,7 @@ import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.share.DeadLetterSettings;
 import io.moldau.broker.share.DeadLetterTopic;
 import io.moldau.broker.share.DeadRecords;
+import io.moldau.broker.share.ShareCounters;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.time.HashedWheelTimer;
@@ -40,6 +41,7 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
     private final HashedWheelTimer timer = new HashedWheelTimer(time.nanoseconds(), () -> {});
     private final List<ProduceRequestData> sent = new ArrayList<>();
     private final List<Errors> answers = new ArrayList<>();
+    private final ShareCounters counters = new ShareCounters();
     private DataNode node;
     private DeadLetterTopic letters;
     private String topic = "dlq.t";
@@ -65,6 +67,7 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
                     node.createTopic(name, 2);
                     return CompletableFuture.completedFuture(ApiError.NONE);
                 },
+                counters,
                 time,
                 timer,
                 Runnable::run));
@@ -130,6 +133,25 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
     }
 
     @Test
+    void scatteredRecordsShareOneRequest() {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        assertThat(write(new DeadRecords(0, 0, 1, true), new DeadRecords(2, 3, 5, false)))
+                .isDone();
+        assertThat(sent).hasSize(1);
+        assertThat(written()).extracting(it -> it.substring(0, 2)).containsExactly("k0", "k2", "k3");
+    }
+
+    @Test
+    void aRecordThatIsTooLargeGetsALetterWithoutIt() {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        maxBytes = 320;
+        assertThat(write(new DeadRecords(0, 1, 1, true))).isDone();
+        assertThat(written()).hasSize(2).allMatch(it -> it.startsWith("- topic=t"));
+    }
+
+    @Test
     void triesAgainAndGivesUp() {
         node.createTopic("dlq.t", 2);
         answers.addAll(List.of(Errors.NOT_ENOUGH_REPLICAS, Errors.NOT_LEADER_OR_FOLLOWER));
@@ -149,6 +171,8 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
         }
         assertThat(done).as("given up").isDone();
         assertThat(sent).hasSize(8);
+        assertThat(counters.lettersWritten()).isOne();
+        assertThat(counters.lettersLost()).isOne();
     }
 
     private void advance(long ms) {

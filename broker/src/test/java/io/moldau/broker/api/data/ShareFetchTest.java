@@ -8,6 +8,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.share.DeadRecords;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.broker.share.ShareGroupSettings.OffsetReset;
+import io.moldau.broker.share.ShareSession;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.AppendOutcome;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -240,6 +242,60 @@ class ShareFetchTest {
         client.close();
         client = new RawClient(node.address());
         assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+    }
+
+    @Test
+    void aConnectionThatBreaksBetweenRequestsGivesItsRecordsBack() {
+        produce(2);
+        assertThat(fetch("a", 0)).containsExactly("0-1 x1");
+        client.close();
+        client = new RawClient(node.address());
+        assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+        assertThat(error(request("a", 1))).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+    }
+
+    @Test
+    void aDeliveryCountIsWrittenAgainAfterAFailure() throws Exception {
+        produce(2);
+        assertThat(fetch("a", 0)).containsExactly("0-1 x1");
+        node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(request("a", -1))).isEqualTo(Errors.NONE);
+        node.shareState.fail(Errors.NONE);
+        while (node.shareState.deliveryCount("g", topicId, 1) == 0) {
+            Thread.sleep(10);
+        }
+        node.change(
+                "t",
+                0,
+                node.registration("t", 0)
+                        .merge(PartitionChangeRecord.newBuilder().setLeader(1).build()));
+        assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+    }
+
+    /// Also for more than is ever loaded of one partition.
+    @Test
+    void waitsForMinBytes() {
+        produce(1);
+        int waiting = client.send(
+                ApiKey.SHARE_FETCH, 2, request("a", 0).setMinBytes(1_500_000).setMaxWaitMs(600_000));
+        for (int i = 0; i < 3; i++) {
+            assertThat(node.sharePartitions.counters().delivered()).isZero();
+            produce(5_000);
+        }
+        var answer = client.receive(ApiKey.SHARE_FETCH, 2, waiting, ShareFetchResponseData.class);
+        assertThat(acquired(only(answer)).getFirst()).startsWith("0-");
+    }
+
+    @Test
+    void aSessionCannotGrowByMadeUpPartitions() {
+        var request = request("a", 0);
+        request.topics()
+                .getFirst()
+                .setPartitions(IntStream.rangeClosed(0, ShareSession.MOST_UNSERVED)
+                        .mapToObj(it -> new FetchPartition().setPartitionIndex(it))
+                        .toList());
+        assertThat(error(request)).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(error(request("a", 1))).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
     }
 
     @Test

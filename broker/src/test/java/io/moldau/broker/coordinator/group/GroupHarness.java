@@ -6,6 +6,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
+import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataDelta;
@@ -40,6 +41,7 @@ import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import io.moldau.wire.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import io.moldau.wire.message.StreamsGroupHeartbeatRequestData;
 import io.moldau.wire.message.StreamsGroupHeartbeatResponseData;
+import io.moldau.wire.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import io.moldau.wire.message.SyncGroupResponseData;
@@ -96,6 +98,11 @@ final class GroupHarness {
         public StreamsGroupSettings streams(String id) {
             return streams;
         }
+
+        @Override
+        public int topologyDescriptionsMaxBytes() {
+            return descriptionBytes;
+        }
     }
 
     private final GroupCoordinatorConfig config;
@@ -106,6 +113,7 @@ final class GroupHarness {
     private MetadataImage image = MetadataImage.EMPTY;
     private final List<RegexQuestion> regexQuestions = new ArrayList<>();
     private GroupShard shard;
+    private int descriptionBytes;
     private long nowMs = 1_000_000L;
     private long sequence = 1;
     private boolean holding;
@@ -264,6 +272,16 @@ final class GroupHarness {
 
     void streams(StreamsGroupSettings settings) {
         streams = settings;
+    }
+
+    void keepDescriptions(int maxBytes) {
+        descriptionBytes = maxBytes;
+    }
+
+    Errors store(StreamsGroupTopologyDescriptionUpdateRequestData update) {
+        var answer = new Answer<ApiError>();
+        run(shard.storeTopologyDescription(update, answer));
+        return answer.get().error();
     }
 
     StreamsGroup streamsGroup() {

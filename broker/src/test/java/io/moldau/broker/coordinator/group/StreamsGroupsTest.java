@@ -127,6 +127,21 @@ class StreamsGroupsTest {
         assertThat(active(it.heartbeat(beat("a", epoch)))).containsExactly(0, 1);
     }
 
+    /// That it has too many shows only when its topic has come, while the group waits for more members.
+    @Test
+    void aTopologyWithTooManyTasksIsRefused() {
+        it.streams(new StreamsGroupSettings(Integer.MAX_VALUE, 3_000, 0, 60_000, 10_000L, List.of()));
+        var wide = new Topology();
+        for (int part = 0; part <= 1_000; part++) {
+            wide.subtopologies()
+                    .add(new Subtopology().setSubtopologyId("part-" + part).setSourceTopics(List.of("in")));
+        }
+        int epoch = it.heartbeat(joining("a", "p").setTopology(wide)).memberEpoch();
+        it.topic("in", 100);
+        it.advance(3_000);
+        assertThat(errorOf(beat("a", epoch))).isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY);
+    }
+
     // ---- members ----
 
     @Test

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.transaction;
 
+import static io.moldau.broker.Heap.usedBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.runtime.Timeline;
@@ -41,13 +42,5 @@ class TransactionMemoryTest {
         assertThat(shard.census().ids()).isEqualTo(IDS);
         LOG.warn("an idle transactional id of 30 characters takes {} bytes", each);
         assertThat(each).isBetween(100L, 400L);
-    }
-
-    private static long usedBytes() {
-        var runtime = Runtime.getRuntime();
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-        }
-        return runtime.totalMemory() - runtime.freeMemory();
     }
 }

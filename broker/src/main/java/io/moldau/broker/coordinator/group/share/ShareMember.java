@@ -1,5 +1,7 @@
 package io.moldau.broker.coordinator.group.share;
 
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A member of a share group.
 public record ShareMember(String id, Metadata metadata, Assignment assignment) {
+
+    private static final int LONGEST_ID = 36;
 
     /// What it says of itself.
     ///
@@ -47,6 +51,17 @@ public record ShareMember(String id, Metadata metadata, Assignment assignment) {
 
         /// Of a member that has just come.
         public static final Assignment NONE = new Assignment(JOINING, -1, Map.of());
+    }
+
+    /// @throws ApiException INVALID_REQUEST if no member can have this id
+    public static String requireId(@Nullable String id) {
+        if (id == null || id.isEmpty() || id.length() > LONGEST_ID) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "A member of a share group gives itself an id of 1 to " + LONGEST_ID + " characters, not of "
+                            + (id == null ? 0 : id.length()) + ".");
+        }
+        return id;
     }
 
     public static ShareMember unknown(String id) {

@@ -17,14 +17,16 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /// Finds out how many partitions the internal topics of a topology must have, which of them are missing, and whether
-/// the
-/// others are right. Pure.
+/// the others are right. Pure.
 ///
 /// A repartition topic has as many partitions as the widest input of whoever writes it, unless the application says a
 /// number or it is joined with topics that have another; a changelog has one for each task.
 public final class TopicPlanner {
 
     private static final int MOST_NAMED = 3;
+
+    /// Parts times partitions: without a bound, one small heartbeat could fill the heap with tasks.
+    private static final int MOST_TASKS = 100_000;
 
     /// Where topics are not as the topology needs them.
     private static final class WrongTopics extends RuntimeException {
@@ -71,6 +73,11 @@ public final class TopicPlanner {
             tasks.put(
                     part.subtopologyId(),
                     new TopicPlan.Part(count, !part.stateChangelogTopics().isEmpty()));
+        }
+        long all = tasks.values().stream().mapToLong(TopicPlan.Part::tasks).sum();
+        if (all > MOST_TASKS) {
+            throw StreamsTopology.invalid("The program has " + all + " tasks, and a group may have " + MOST_TASKS
+                    + ". Split it into several applications.");
         }
         var missing = missing();
         var problem = missing.isEmpty()
