@@ -1,9 +1,11 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.Faults.Target;
 import io.moldau.ops.chaos.cluster.Await;
+import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.streams.StreamsInput;
@@ -12,10 +14,10 @@ import io.moldau.ops.chaos.streams.StreamsPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,10 +38,32 @@ class StreamsExactlyOnceIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void brokersAreKilled(Subject subject) throws Exception {
+    void classicProtocol(Subject subject) throws Exception {
+        killBrokers(subject, "classic");
+    }
+
+    @ParameterizedTest
+    @MethodSource(ChaosOptions.SUBJECTS)
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void streamsProtocol(Subject subject) throws Exception {
+        assumeTrue(ChaosOptions.LONG, "a long run");
+        killBrokers(subject, "streams");
+    }
+
+    /// In a streams group the brokers set the pace that classic members choose themselves.
+    private ClusterPlan plan(Subject subject) {
+        return CoordinatorFaults.plan(subject, folder)
+                .with("group.streams.min.heartbeat.interval.ms", "1000")
+                .with("group.streams.heartbeat.interval.ms", "1000")
+                .with("group.streams.min.session.timeout.ms", "6000")
+                .with("group.streams.session.timeout.ms", "6000")
+                .with("group.streams.initial.rebalance.delay.ms", "0");
+    }
+
+    private void killBrokers(Subject subject, String protocol) throws Exception {
         long seed = ChaosOptions.seed();
         var random = new Random(seed);
-        try (var cluster = ClusterProcesses.start(CoordinatorFaults.plan(subject, folder));
+        try (var cluster = ClusterProcesses.start(plan(subject));
                 var input = new StreamsInput(
                         cluster.bootstrap(),
                         seed,
@@ -52,23 +76,33 @@ class StreamsExactlyOnceIT {
             cluster.await("leaders", PATIENCE, () -> cluster.view().allInSync(topics));
             input.sendUsers();
             input.start();
-            int kills = ChaosOptions.rounds(2);
+            int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 8 : 2);
             var programs = new ArrayList<StreamsPrograms>();
             try {
-                programs.add(new StreamsPrograms(cluster.bootstrap(), "first", folder));
-                programs.add(new StreamsPrograms(cluster.bootstrap(), "second", folder));
+                programs.add(new StreamsPrograms(cluster.bootstrap(), protocol, "first", folder));
+                programs.add(new StreamsPrograms(cluster.bootstrap(), protocol, "second", folder));
                 programs.forEach(StreamsPrograms::awaitRunning);
                 var faults = new Faults(cluster, StreamsPrograms.COUNTS, random);
                 for (int kill = 0; kill < kills; kill++) {
-                    var target = List.of(Target.BUSIEST, Target.ACTIVE_CONTROLLER, Target.ANY)
-                            .get(kill % 3);
-                    strike(cluster, faults.kill(faults.choose(target)));
+                    var node = switch (kill % 4) {
+                        case 0 -> faults.choose(Target.BUSIEST);
+                        case 1 -> faults.choose(Target.ACTIVE_CONTROLLER);
+                        case 2 -> cluster.node(cluster.view().coordinator("__consumer_offsets", StreamsPrograms.GROUP));
+                        default -> faults.choose(Target.ANY);
+                    };
+                    strike(cluster, faults.kill(node));
                     if (kill % 5 == 1) {
                         programs.removeFirst().close();
-                        programs.add(new StreamsPrograms(cluster.bootstrap(), "instance-" + kill, folder));
+                        programs.add(new StreamsPrograms(cluster.bootstrap(), protocol, "instance-" + kill, folder));
                     }
                 }
                 awaitProgress(cluster);
+                cluster.await(
+                        "a group of the " + protocol + " protocol",
+                        PATIENCE,
+                        () -> cluster.view().admin().listGroups().all().get().stream()
+                                .anyMatch(it -> it.groupId().equals(StreamsPrograms.GROUP)
+                                        && it.type().orElseThrow() == GroupType.parse(protocol)));
                 input.finish();
                 Await.until(
                         "everything to be processed",
@@ -81,8 +115,9 @@ class StreamsExactlyOnceIT {
             }
             var output = StreamsOutput.read(cluster.bootstrap());
             System.out.printf(
-                    "STREAMS %s: seed %d, %d kills, %d records in, %d out, %d threads replaced%n",
+                    "STREAMS %s, %s: seed %d, %d kills, %d records in, %d out, %d threads replaced%n",
                     subject,
+                    protocol,
                     seed,
                     kills,
                     input.sent(),

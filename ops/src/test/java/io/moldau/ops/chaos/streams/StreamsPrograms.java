@@ -20,6 +20,7 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 /// window. Every update goes out, so the output shows each step that was taken twice or not at all.
 public final class StreamsPrograms implements AutoCloseable {
 
+    public static final String GROUP = "programs";
     static final String WORDS = "words";
     static final String USERS = "users";
     static final String ORDERS = "orders";
@@ -37,9 +38,10 @@ public final class StreamsPrograms implements AutoCloseable {
     private final KafkaStreams streams;
     private final AtomicInteger replacedThreads = new AtomicInteger();
 
-    public StreamsPrograms(String bootstrap, String instance, Path stateFolder) {
+    /// @param protocol `classic` or `streams`
+    public StreamsPrograms(String bootstrap, String protocol, String instance, Path stateFolder) {
         var settings = new Properties();
-        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, "programs");
+        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, GROUP);
         settings.put(StreamsConfig.CLIENT_ID_CONFIG, instance);
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
@@ -50,8 +52,11 @@ public final class StreamsPrograms implements AutoCloseable {
                 StreamsConfig.STATE_DIR_CONFIG, stateFolder.resolve(instance).toString());
         settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         settings.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
-        settings.put("session.timeout.ms", 6_000);
-        settings.put("heartbeat.interval.ms", 1_000);
+        settings.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, protocol);
+        if (protocol.equals("classic")) {
+            settings.put("session.timeout.ms", 6_000);
+            settings.put("heartbeat.interval.ms", 1_000);
+        }
         settings.put("auto.offset.reset", "earliest");
         settings.put("reconnect.backoff.max.ms", 200);
         streams = new KafkaStreams(topology(), settings);

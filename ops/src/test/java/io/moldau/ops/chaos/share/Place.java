@@ -1,0 +1,4 @@
+package io.moldau.ops.chaos.share;
+
+/// Where a record lies in the topic.
+record Place(int partition, long offset) {}
