@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupConfigKeys;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.MetadataImage;
@@ -46,6 +47,12 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
     @Override
     public boolean isRenewAllowed(String groupId) {
         return ofGroup(GroupConfigKeys.SHARE_RENEW_ACKNOWLEDGE_ENABLE, groupId);
+    }
+
+    @Override
+    public boolean isDeliveryCountStrict() {
+        return resolver.ofBroker(
+                MoldauKeys.SHARE_STRICT_DELIVERY_COUNT, image.get().configs());
     }
 
     private int inEffect(ConfigKey<Integer> key, String groupId) {

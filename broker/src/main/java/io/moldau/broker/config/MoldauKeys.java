@@ -76,6 +76,12 @@ public final class MoldauKeys {
                     + " certificate; `admin.listener` stands for that one without `admin.token` and users. One that does so and"
                     + " is not named here stops the start. Listeners on loopback need no mention.");
 
+    public static final ConfigKey<Boolean> SHARE_STRICT_DELIVERY_COUNT = ConfigKey.of(
+                    "moldau.share.strict.delivery.count", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether a delivery to a share consumer is stored before it is made, so that the delivery "
+                    + "limit holds exactly when leaders change. Costs each share fetch a replicated write.");
+
     public static final ConfigKey<Integer> TOPOLOGY_DESCRIPTIONS_MAX_BYTES = ConfigKey.of(
                     "moldau.streams.topology.descriptions.max.bytes", ConfigType.intAtLeast(0))
             .defaultTo(0)
@@ -220,6 +226,7 @@ public final class MoldauKeys {
             KnownKey.used(ALLOW_ANONYMOUS_LISTENERS),
             KnownKey.used(LOGIN_TIMEOUT_MS),
             KnownKey.used(INITIAL_SCRAM_USERS),
+            KnownKey.used(SHARE_STRICT_DELIVERY_COUNT),
             KnownKey.used(TOPOLOGY_DESCRIPTIONS_MAX_BYTES),
             KnownKey.used(METRICS_PARTITIONS),
             KnownKey.used(METRICS_TOPICS),

@@ -117,6 +117,16 @@ final class InFlightRecords {
         return records;
     }
 
+    /// Locks restored records that have had their last delivery, so that the end of this lock gives them up.
+    void lockExhausted(int deliveryLimit, Lock lock) {
+        update(
+                start,
+                end - 1,
+                run -> run.isAvailable() && run.deliveryCount() >= deliveryLimit
+                        ? run.to(RecordState.ACQUIRED).with(lock, null)
+                        : run);
+    }
+
     long startOffset() {
         return start;
     }
@@ -460,15 +470,13 @@ final class InFlightRecords {
         var news = new ArrayList<RecordRun>();
         for (Span span : spans) {
             for (RecordRun run : overlapping(Math.max(span.first(), from), span.last())) {
-                // What is out again by now was available after the delivery before.
-                boolean isOut = stateToWrite(run) == RecordState.ACQUIRED;
-                if (!isOut || run.deliveryCount() > 1) {
-                    news.add(RecordRun.settled(
-                            Math.max(run.first(), Math.max(span.first(), from)),
-                            Math.min(run.last(), span.last()),
-                            isOut ? RecordState.AVAILABLE : stateToWrite(run),
-                            isOut ? run.deliveryCount() - 1 : run.deliveryCount()));
-                }
+                // Of a record that is out, the next leader is to know the count and not the lock.
+                RecordState state = stateToWrite(run);
+                news.add(RecordRun.settled(
+                        Math.max(run.first(), Math.max(span.first(), from)),
+                        Math.min(run.last(), span.last()),
+                        state == RecordState.ACQUIRED ? RecordState.AVAILABLE : state,
+                        run.deliveryCount()));
             }
         }
         return new Snapshot(from, done, news);

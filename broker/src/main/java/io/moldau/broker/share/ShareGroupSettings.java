@@ -32,4 +32,7 @@ public interface ShareGroupSettings {
 
     /// `share.renew.acknowledge.enable`
     boolean isRenewAllowed(String groupId);
+
+    /// `moldau.share.strict.delivery.count`: whether a delivery is written down before the member gets it.
+    boolean isDeliveryCountStrict();
 }

@@ -81,6 +81,9 @@ public final class SharePartition implements PartitionWatcher {
     /// After so many failed writes in a row only news brings another: the group may be gone.
     private static final int WRITE_TRIES = 10;
 
+    /// No member has this id.
+    private static final String NOBODY = "";
+
     private static final PartitionWatcher[] NONE = {};
 
     private final Key key;
@@ -255,15 +258,19 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     private void begin(StoredState.Loaded.Found found, long startOffset) {
+        int deliveryLimit = services.settings().deliveryCountLimit(key.groupId());
         synchronized (this) {
             records = InFlightRecords.restored(
                     startOffset, found.runs(), partition.logStartOffset(), partition.logEndOffset());
+            records.lockExhausted(
+                    deliveryLimit, new Lock(NOBODY, services.time().nanoseconds()));
             stored.begin(found.stateEpoch());
             if (found.startOffset() != startOffset) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }
         }
+        release(NOBODY);
         write();
         partitionChanged(0);
     }
@@ -393,6 +400,20 @@ public final class SharePartition implements PartitionWatcher {
         services.counters().delivered(acquired);
         write();
         return acquired;
+    }
+
+    /// Has it written down that these records are being delivered.
+    public CompletableFuture<Answer> countDelivery(List<AcquiredRecords> acquired) {
+        var answer = new CompletableFuture<Answer>();
+        var spans = acquired.stream().map(it -> new Span(it.first(), it.last())).toList();
+        synchronized (this) {
+            if (over) {
+                return refused(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition");
+            }
+            unwritten.add(new Unwritten(null, spans, answer));
+        }
+        write();
+        return answer;
     }
 
     private long lockNanos() {

@@ -178,7 +178,10 @@ class InFlightRecordsTest {
         var acknowledged = new Acknowledgement(0, 4, List.of((byte) 1, (byte) 3, (byte) 3, (byte) 2, (byte) 0));
         var accepted = (Verdict.Accepted) records.acknowledge("a", List.of(acknowledged), letters, 0);
         assertThat(accepted.dead()).containsExactly(new DeadRecords(1, 2, 1, true), new DeadRecords(3, 3, 1, false));
-        assertThat(records.snapshot(accepted.spans())).isEqualTo(new Snapshot(0, 0, List.of()));
+        Snapshot early = records.snapshot(accepted.spans());
+        assertThat(early.startOffset()).isZero();
+        assertThat(early.doneAboveStart()).isZero();
+        assertThat(early.runs()).allMatch(RecordRun::isAvailable);
         Unlocked unlocked = records.expire(new UnlockTerms(1, true), 30);
         assertThat(unlocked.spans()).isEmpty();
         var expired = Objects.requireNonNull(unlocked.dead());
@@ -245,7 +248,7 @@ class InFlightRecordsTest {
         acquire("a", TERMS, batch(0, 4));
         var spans = records.expire(UNLOCK, 30).spans();
         acquire("b", TERMS, batch(0, 4));
-        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(0, 4, RecordState.AVAILABLE, 1));
+        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(0, 4, RecordState.AVAILABLE, 2));
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ public final class TestShareSettings implements ShareGroupSettings {
     public volatile int partitionMaxRecordLocks = 2000;
     public volatile boolean isReadCommitted;
     public volatile boolean isRenewAllowed = true;
+    public volatile boolean isDeliveryCountStrict;
 
     @Override
     public OffsetReset offsetReset(String groupId) {
@@ -38,5 +39,10 @@ public final class TestShareSettings implements ShareGroupSettings {
     @Override
     public boolean isRenewAllowed(String groupId) {
         return isRenewAllowed;
+    }
+
+    @Override
+    public boolean isDeliveryCountStrict() {
+        return isDeliveryCountStrict;
     }
 }

@@ -1,11 +1,14 @@
 package io.moldau.ops.chaos;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.share.ShareRun;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,18 +26,31 @@ class ShareGroupChaosIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void brokersAreKilledAndMembersCrash(Subject subject) throws Exception {
+    void kafkasGuarantees(Subject subject) throws Exception {
+        run(subject, false);
+    }
+
+    /// No record comes more often than the limit, whatever is killed.
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void strictDeliveryCount() throws Exception {
+        assumeTrue(ChaosOptions.LONG, "a long run");
+        run(Subject.MOLDAU, true);
+    }
+
+    private void run(Subject subject, boolean strict) throws Exception {
         long seed = ChaosOptions.seed();
         int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 20 : 2);
         int recordsPerKill = ChaosOptions.LONG ? 5_000 : 2_000;
         System.out.printf("share: %s, seed %d%n", subject, seed);
-        try (var cluster = ClusterProcesses.start(ShareRun.plan(subject, folder));
+        var plan = ShareRun.plan(subject, folder).with("moldau.share.strict.delivery.count", Boolean.toString(strict));
+        try (var cluster = ClusterProcesses.start(plan);
                 var run = new ShareRun(cluster, seed)) {
             var faults = new Faults(cluster, ShareRun.TOPIC, new Random(seed));
             for (int kill = 0; kill < kills; kill++) {
                 run.round(fault(kill, cluster, faults), recordsPerKill);
             }
-            System.out.printf("SHARE %s: seed %d, %s%n", subject, seed, run.finish());
+            System.out.printf("SHARE %s: seed %d, %s%n", subject, seed, run.finish(strict));
         }
     }
 

@@ -2,6 +2,8 @@ package io.moldau.ops.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.ops.chaos.cluster.Await;
+import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +82,50 @@ class ShareConsumerIT {
                     .allMatch(delivery -> delivery.answer() == AcknowledgeType.RELEASE);
         });
         assertThat(history.values()).as("some came again").anyMatch(deliveries -> deliveries.size() > 1);
+    }
+
+    @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    void metricsTellWhatIsLocked() throws Exception {
+        String admin = "http://127.0.0.1:" + NodeProcess.freePort();
+        try (var node = NodeProcess.start(
+                        folder.resolve("data"),
+                        "admin.listener=" + admin,
+                        "group.share.min.heartbeat.interval.ms=200",
+                        "group.share.heartbeat.interval.ms=200",
+                        "group.share.min.record.lock.duration.ms=1000",
+                        "group.share.record.lock.duration.ms=1000");
+                var consumer = new KafkaShareConsumer<>(
+                        Map.of("bootstrap.servers", node.bootstrap(), "group.id", GROUP),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            prepare(node.bootstrap());
+            consumer.subscribe(List.of(TOPIC));
+            var patience = Duration.ofNanos(PATIENCE_NANOS);
+            var held = new ArrayList<ConsumerRecord<String, String>>();
+            Await.until(
+                    "records",
+                    patience,
+                    () -> {
+                        consumer.poll(Duration.ofMillis(300)).forEach(held::add);
+                        return !held.isEmpty();
+                    },
+                    node::output);
+
+            String prefix = "kafka_server_sharepartitionmetrics_";
+            String[] labels = {"group", GROUP, "topic", TOPIC};
+            Await.until(
+                    "their locks to run out",
+                    patience,
+                    () -> Scrape.of(admin).sum(prefix + "acquisitionlocktimeout_total", labels) >= held.size(),
+                    node::output);
+            var scrape = Scrape.of(admin);
+            assertThat(scrape.sum(prefix + "inflightmessagecount", labels))
+                    .isBetween((double) held.size(), (double) RECORDS);
+            assertThat(scrape.sum(prefix + "inflightbatchcount", labels)).isPositive();
+            assertThat(scrape.sum("kafka_server_sharesessioncache_sharepartitionscount"))
+                    .isBetween(1.0, 2.0);
+        }
     }
 
     private static void prepare(String bootstrap) throws Exception {

@@ -20,15 +20,16 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
-import io.moldau.wire.message.ShareFetchResponseData;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,9 @@ final class PendingShareFetch implements PartitionWatcher {
     /// Owned by whoever runs.
     private final Set<SharePartition> watched = new HashSet<>();
 
+    /// Deliveries that are written down before the answer leaves.
+    private final Map<PartitionId, CompletableFuture<Answer>> counted = new HashMap<>();
+
     private boolean watching;
 
     /// There is no point in waiting any longer.
@@ -115,7 +119,7 @@ final class PendingShareFetch implements PartitionWatcher {
 
     /// From any thread.
     void answerWithoutRecords() {
-        finish(answer.build(lockMs()));
+        finish();
     }
 
     /// From any thread.
@@ -190,7 +194,7 @@ final class PendingShareFetch implements PartitionWatcher {
             }
             boolean again = fetch(sources);
             if (answer.isDecisive() || over) {
-                finish(answer.build(lockMs()));
+                finish();
                 return;
             }
             if (again) {
@@ -209,17 +213,19 @@ final class PendingShareFetch implements PartitionWatcher {
         }
     }
 
-    private void finish(ShareFetchResponseData response) {
+    private void finish() {
         if (state.getAndSet(DONE) == DONE) {
             return;
         }
         unwatch();
-        onEventLoop(() -> {
-            if (deadline != null) {
-                deadline.cancel();
-            }
-            context.respond(response);
-        });
+        ShareRequests.whenDone(
+                context, CompletableFuture.allOf(counted.values().toArray(new CompletableFuture<?>[0])), _ -> {
+                    if (deadline != null) {
+                        deadline.cancel();
+                    }
+                    counted.forEach((id, result) -> answer.counted(id, result.join()));
+                    context.respond(answer.build(lockMs()));
+                });
     }
 
     private void unwatch() {
@@ -395,6 +401,9 @@ final class PendingShareFetch implements PartitionWatcher {
         RecordBytes records = read.records()
                 .between(acquired.getFirst().first(), acquired.getLast().last());
         answer.acquired(source.id(), records, acquired);
+        if (services.settings().isDeliveryCountStrict()) {
+            counted.put(source.id(), source.share().countDelivery(acquired));
+        }
         source.share().partition().traffic().fetched(records.sizeInBytes());
         AnswerQuota.add(context, records.sizeInBytes(), services.time().nanoseconds());
         session.served(source.id());

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The answer to a share fetch as it comes together. It names the partitions there is something to say about.
@@ -74,6 +75,15 @@ final class ShareAnswer {
         }
         of(id).setRecords(records).setAcquiredRecords(locked);
         decisive = true;
+    }
+
+    /// Records whose delivery could not be written down stay here, until their locks run out.
+    void counted(PartitionId id, Answer result) {
+        if (result.error() != Errors.NONE) {
+            FileReads.release(Objects.requireNonNull(of(id).records()));
+            of(id).setRecords(RecordParts.EMPTY).setAcquiredRecords(List.of());
+            failed(id, result.error(), result.message());
+        }
     }
 
     /// The client has used up its quota, and gets no records now.

@@ -264,12 +264,40 @@ class ShareFetchTest {
         while (node.shareState.deliveryCount("g", topicId, 1) == 0) {
             Thread.sleep(10);
         }
+        changeLeader();
+        assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+    }
+
+    private void changeLeader() {
         node.change(
                 "t",
                 0,
                 node.registration("t", 0)
                         .merge(PartitionChangeRecord.newBuilder().setLeader(1).build()));
-        assertThat(fetch("b", 0)).containsExactly("0-1 x2");
+    }
+
+    @Test
+    void aStrictCountOutlivesItsLeaders() throws Exception {
+        node.shareSettings.isDeliveryCountStrict = true;
+        node.shareSettings.deliveryCountLimit = 2;
+        node.letters.isWanted = true;
+        produce(2);
+        assertThat(fetch("a", 0)).containsExactly("0-1 x1");
+        changeLeader();
+        assertThat(fetch("a", 1)).containsExactly("0-1 x2");
+        changeLeader();
+        produce(1);
+        assertThat(fetch("a", 2)).containsExactly("2-2 x1");
+        while (node.shareState.startOffset("g", topicId) < 2) {
+            Thread.sleep(10);
+        }
+        assertThat(node.letters.kept()).containsExactly(new DeadRecords(0, 1, 2, false));
+
+        produce(1);
+        node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
+        PartitionData uncounted = only(call(request("a", 3)));
+        assertThat(Errors.forCode(uncounted.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        assertThat(acquired(uncounted)).isEmpty();
     }
 
     /// Also for more than is ever loaded of one partition.

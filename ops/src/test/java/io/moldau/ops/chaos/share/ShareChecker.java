@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Locks live in the memory of a partition's leader (KIP-932). So a kill of a broker excuses two things: that a lock
 /// ends
-/// early, and that a delivery whose end was not confirmed is repeated under the same count.
+/// early, and that a delivery whose end was not confirmed is repeated under the same count. Where counts are strict it
+/// excuses only the first.
 final class ShareChecker {
     /// What must not happen.
     enum Kind {
@@ -33,11 +34,13 @@ final class ShareChecker {
     private final ShareHistory history;
     private final int limit;
     private final Duration lock;
+    private final boolean strict;
 
-    ShareChecker(ShareHistory history, int limit, Duration lock) {
+    ShareChecker(ShareHistory history, int limit, Duration lock, boolean strict) {
         this.history = history;
         this.limit = limit;
         this.lock = lock;
+        this.strict = strict;
     }
 
     List<Violation> check(List<Letter> allLetters) {
@@ -89,7 +92,7 @@ final class ShareChecker {
     private boolean outnumberLeaders(List<Delivery> ofOneCount) {
         Interval time =
                 ofOneCount.stream().map(Delivery::fetch).reduce(Interval::hull).orElseThrow();
-        return ofOneCount.size() > 1 + history.killsWithin(time);
+        return ofOneCount.size() > 1 + (strict ? 0 : history.killsWithin(time));
     }
 
     private boolean breaksLock(Delivery first, Delivery next) {

@@ -21,6 +21,7 @@ class ShareCheckerTest {
     private static final int LOCK = 100;
 
     private final ShareHistory history = new ShareHistory();
+    private boolean strict;
 
     @BeforeEach
     void write() {
@@ -40,7 +41,7 @@ class ShareCheckerTest {
     }
 
     private List<Kind> found(Letter... letters) {
-        return new ShareChecker(history, LIMIT, Duration.ofNanos(LOCK))
+        return new ShareChecker(history, LIMIT, Duration.ofNanos(LOCK), strict)
                 .check(List.of(letters)).stream()
                         .map(ShareChecker.Violation::kind)
                         .toList();
@@ -71,6 +72,15 @@ class ShareCheckerTest {
         kill(5);
         assertThat(found()).isEmpty();
         held(1, 10, 12);
+        assertThat(found()).containsExactly(Kind.COUNT_REPEATED);
+    }
+
+    @Test
+    void aStrictCountIsNeverRepeated() {
+        strict = true;
+        held(1, 0, 2);
+        kill(5);
+        confirmed(1, 20, ACCEPT);
         assertThat(found()).containsExactly(Kind.COUNT_REPEATED);
     }
 

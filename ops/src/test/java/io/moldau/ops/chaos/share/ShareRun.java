@@ -161,8 +161,9 @@ public final class ShareRun implements AutoCloseable {
 
     /// Waits until the group is done with everything, and judges how it got there.
     ///
+    /// @param strict whether the brokers have `moldau.share.strict.delivery.count`
     /// @return what happened, in figures
-    public String finish() throws Exception {
+    public String finish(boolean strict) throws Exception {
         producer.flush();
         assertThat(refusals).isEmpty();
         assertThat(history.written().size()).isEqualTo(sent);
@@ -179,7 +180,7 @@ public final class ShareRun implements AutoCloseable {
                         .flatMap(List::stream)
                         .map(Letter::of)
                         .toList();
-        var violations = new ShareChecker(history, LIMIT, LOCK).check(letters);
+        var violations = new ShareChecker(history, LIMIT, LOCK, strict).check(letters);
         String figures = figures(letters);
         assertThat(violations.stream().limit(5))
                 .as(
