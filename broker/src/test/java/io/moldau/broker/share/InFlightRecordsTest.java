@@ -178,7 +178,10 @@ class InFlightRecordsTest {
         var acknowledged = new Acknowledgement(0, 4, List.of((byte) 1, (byte) 3, (byte) 3, (byte) 2, (byte) 0));
         var accepted = (Verdict.Accepted) records.acknowledge("a", List.of(acknowledged), letters, 0);
         assertThat(accepted.dead()).containsExactly(new DeadRecords(1, 2, 1, true), new DeadRecords(3, 3, 1, false));
-        assertThat(records.snapshot(accepted.spans())).isEqualTo(new Snapshot(0, 0, List.of()));
+        Snapshot early = records.snapshot(accepted.spans());
+        assertThat(early.startOffset()).isZero();
+        assertThat(early.doneAboveStart()).isZero();
+        assertThat(early.runs()).allMatch(RecordRun::isAvailable);
         Unlocked unlocked = records.expire(new UnlockTerms(1, true), 30);
         assertThat(unlocked.spans()).isEmpty();
         var expired = Objects.requireNonNull(unlocked.dead());
@@ -226,6 +229,32 @@ class InFlightRecordsTest {
         InFlightRecords restored = InFlightRecords.restored(5, known, logStart, logEnd);
         assertThat(restored.nextOffset()).isEqualTo(next);
         assertThat(restored.startOffset()).isEqualTo(next);
+    }
+
+    /// The coordinator would keep "available after two deliveries" over "given up after one".
+    @Test
+    void whatIsGivenUpBesideOthersIsWrittenWithItsCount() {
+        acquire("a", TERMS, batch(0, 2));
+        settle("a", all(1, 1, 3), all(2, 2, 2));
+        acquire("b", TERMS, batch(0, 2));
+        settle("b", all(2, 2, 2));
+        acquire("b", TERMS, batch(0, 2));
+        var spans = records.release("b", new UnlockTerms(3, false)).spans();
+        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(2, 2, RecordState.ARCHIVED, 3));
+    }
+
+    @Test
+    void aDeliveryCountsThoughTheNextBeginsBeforeItIsWritten() {
+        acquire("a", TERMS, batch(0, 4));
+        var spans = records.expire(UNLOCK, 30).spans();
+        acquire("b", TERMS, batch(0, 4));
+        assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(0, 4, RecordState.AVAILABLE, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, AVAILABLE", "1, AVAILABLE", "2, ACKNOWLEDGED", "3, ARCHIVED", "4, ARCHIVED"})
+    void everyStateThatKafkaStoresIsUnderstood(byte id, RecordState state) {
+        assertThat(RecordState.restored(id)).isEqualTo(state);
     }
 
     // --- beside a list of records ---
