@@ -63,6 +63,14 @@ public final class Cluster implements AutoCloseable {
         for (String kind : List.of("group.consumer", "group.share", "group.streams")) {
             plan.with(kind + ".min.heartbeat.interval.ms", "200").with(kind + ".heartbeat.interval.ms", "200");
         }
+        // The one thing that each side switches on in its own way.
+        if (subject == Subject.REFERENCE) {
+            plan.with(
+                    "group.streams.topology.description.plugin.class",
+                    "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin");
+        } else {
+            plan.with("moldau.streams.topology.descriptions.max.bytes", "1048576");
+        }
         return new Cluster(ClusterProcesses.start(plan), folder);
     }
 

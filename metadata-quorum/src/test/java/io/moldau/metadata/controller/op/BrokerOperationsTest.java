@@ -678,7 +678,9 @@ class BrokerOperationsTest {
                 .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         MetadataImage led = withPartition(TestImages.withBrokers(2), 0, List.of(1, 0), 0, 1);
         assertThat(first(elect(led, 0, false))).isEqualTo(Errors.ELECTION_NOT_NEEDED);
-        assertThat(elect(led, 0, true).replicaElectionResults()).isEmpty();
+        assertThat(elect(led, 0, true).replicaElectionResults())
+                .isNotEmpty()
+                .allMatch(topic -> topic.partitionResult().isEmpty());
         MetadataImage behind = withPartition(TestImages.withBrokers(2), 1, List.of(1), 0, 1);
         assertThat(first(elect(behind, 0, false))).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
         assertThat(first(elect(behind, 1, false))).isEqualTo(Errors.ELECTION_NOT_NEEDED);
