@@ -36,6 +36,7 @@
     <errorprone.java.flags/>
 
     <kafka.version>4.4.0</kafka.version>
+    <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
     <netty.version>4.2.18.Final</netty.version>
     <ratis.version>3.3.0</ratis.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -54,6 +55,8 @@
     <javapoet.version>0.22.0</javapoet.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <mockito.version>5.20.0</mockito.version>
+    <hamcrest.version>3.0</hamcrest.version>
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
@@ -219,6 +222,12 @@
       <id>long-forms</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
       <properties><moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit></properties>
+    </profile>
+    <!-- Outside the ordinary build, which is not to download the tests of others. -->
+    <profile>
+      <id>peer-suites</id>
+      <activation><property><name>moldau.long</name><value>true</value></property></activation>
+      <modules><module>peer-suites</module></modules>
     </profile>
     <!-- Maven runs on an older JDK: javac is forked from the toolchain and needs its exports by -J. -->
     <profile>

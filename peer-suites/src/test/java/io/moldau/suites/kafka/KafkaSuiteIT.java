@@ -1,0 +1,62 @@
+package io.moldau.suites.kafka;
+
+import io.moldau.suites.Outcome;
+import io.moldau.suites.Outcome.Status;
+import io.moldau.suites.SuiteRun;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/// Apache Kafka's integration tests, as published, against nodes of Moldau. `kafka.txt` lists the exceptions.
+class KafkaSuiteIT {
+    private static final int STACK_FRAMES = 40;
+
+    @TestFactory
+    List<DynamicTest> kafka() throws IOException, ClassNotFoundException {
+        var suite = new SuiteRun("kafka");
+        Map<String, Callable<Outcome>> tests = new TreeMap<>();
+        KafkaTests.find().forEach((name, selector) -> tests.put(name, () -> run(name, selector, suite.log(name))));
+        return suite.run(tests);
+    }
+
+    private static Outcome run(String name, DiscoverySelector selector, Path log) throws IOException {
+        var request = LauncherDiscoveryRequestBuilder.request()
+                .selectors(selector)
+                .enableImplicitConfigurationParameters(false)
+                .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                .configurationParameter(
+                        "junit.jupiter.extensions.autodetection.include", ClusterTestProvider.class.getName())
+                .configurationParameter("junit.jupiter.execution.timeout.default", "5m")
+                .build();
+        var listener = new SummaryGeneratingListener();
+        LauncherFactory.create().execute(request, listener);
+        var summary = listener.getSummary();
+        try (var out = new PrintWriter(Files.newBufferedWriter(log))) {
+            summary.printFailuresTo(out, STACK_FRAMES);
+            summary.printTo(out);
+        }
+        if (summary.getTotalFailureCount() > 0) {
+            return new Outcome(
+                    name,
+                    Status.FAILED,
+                    describe(summary.getFailures().getFirst().getException()));
+        }
+        return new Outcome(name, summary.getTestsSucceededCount() > 0 ? Status.PASSED : Status.SKIPPED, "");
+    }
+
+    private static String describe(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null || failure instanceof AssertionError ? failure.toString() : describe(cause);
+    }
+}

@@ -1,0 +1,5 @@
+/// librdkafka's own tests against Moldau's nodes.
+@NullMarked
+package io.moldau.suites.librdkafka;
+
+import org.jspecify.annotations.NullMarked;
