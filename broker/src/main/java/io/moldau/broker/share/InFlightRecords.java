@@ -57,7 +57,15 @@ final class InFlightRecords {
     ///
     /// @param spans what changed at once
     /// @param dead what changes after its letters; null if nothing does
-    record Unlocked(List<Span> spans, Verdict.@Nullable Accepted dead) {}
+    record Unlocked(List<Span> spans, Verdict.@Nullable Accepted dead) {
+        long count() {
+            return count(spans) + (dead == null ? 0 : count(dead.spans()));
+        }
+
+        private static long count(List<Span> spans) {
+            return spans.stream().mapToLong(it -> it.last() - it.first() + 1).sum();
+        }
+    }
 
     /// What the share coordinator is to be told.
     ///
@@ -107,6 +115,16 @@ final class InFlightRecords {
         }
         records.moveStart();
         return records;
+    }
+
+    /// Locks restored records that have had their last delivery, so that the end of this lock gives them up.
+    void lockExhausted(int deliveryLimit, Lock lock) {
+        update(
+                start,
+                end - 1,
+                run -> run.isAvailable() && run.deliveryCount() >= deliveryLimit
+                        ? run.to(RecordState.ACQUIRED).with(lock, null)
+                        : run);
     }
 
     long startOffset() {
@@ -452,16 +470,21 @@ final class InFlightRecords {
         var news = new ArrayList<RecordRun>();
         for (Span span : spans) {
             for (RecordRun run : overlapping(Math.max(span.first(), from), span.last())) {
-                if (stateToWrite(run) != RecordState.ACQUIRED) {
-                    news.add(RecordRun.settled(
-                            Math.max(run.first(), Math.max(span.first(), from)),
-                            Math.min(run.last(), span.last()),
-                            stateToWrite(run),
-                            run.deliveryCount()));
-                }
+                // Of a record that is out, the next leader is to know the count and not the lock.
+                RecordState state = stateToWrite(run);
+                news.add(RecordRun.settled(
+                        Math.max(run.first(), Math.max(span.first(), from)),
+                        Math.min(run.last(), span.last()),
+                        state == RecordState.ACQUIRED ? RecordState.AVAILABLE : state,
+                        run.deliveryCount()));
             }
         }
         return new Snapshot(from, done, news);
+    }
+
+    /// The same of all records in flight.
+    Snapshot wholeSnapshot() {
+        return snapshot(List.of(new Span(start, end - 1)));
     }
 
     /// What it is when everything succeeds that may be written down.
@@ -520,7 +543,7 @@ final class InFlightRecords {
             }
             if (run.isLike(next.getValue())) {
                 runs.remove(next.getKey());
-                runs.put(at, run.between(run.first(), next.getValue().last()));
+                runs.put(at, run.joinedWith(next.getValue()));
             } else {
                 at = next.getKey();
             }
