@@ -55,10 +55,14 @@ public final class DeleteTopics {
         }
         List<DeleteTopicState> wanted = wanted(request);
         Set<String> duplicateNames = Duplicates.of(
-                wanted.stream().filter(topic -> topic.name() != null).toList(), DeleteTopics::nameOrEmpty);
+                wanted.stream()
+                        .filter(topic -> topic.name() != null && topic.topicId().equals(Uuid.ZERO))
+                        .toList(),
+                DeleteTopics::nameOrEmpty);
         Set<Uuid> duplicateIds = Duplicates.of(
                 wanted.stream()
-                        .filter(topic -> !topic.topicId().equals(Uuid.ZERO))
+                        .filter(topic ->
+                                topic.name() == null && !topic.topicId().equals(Uuid.ZERO))
                         .toList(),
                 DeleteTopicState::topicId);
         Map<Uuid, String> byId = new HashMap<>();
