@@ -54,6 +54,7 @@
     <jackson.version>2.23.0</jackson.version>
     <javapoet.version>0.22.0</javapoet.version>
     <junit.version>5.14.4</junit.version>
+    <junit4.version>4.13.2</junit4.version> <!-- one of Kafka's tests asserts by it -->
     <assertj.version>3.27.7</assertj.version>
     <mockito.version>5.20.0</mockito.version>
     <hamcrest.version>3.0</hamcrest.version>

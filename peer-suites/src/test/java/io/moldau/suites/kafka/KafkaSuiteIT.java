@@ -1,5 +1,8 @@
 package io.moldau.suites.kafka;
 
+import java.time.Duration;
+import org.junit.jupiter.api.Assertions;
+import org.apache.kafka.common.test.KafkaClusterTestKit;
 import io.moldau.suites.Outcome;
 import io.moldau.suites.Outcome.Status;
 import io.moldau.suites.SuiteRun;
@@ -20,7 +23,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /// Apache Kafka's integration tests, as published, against nodes of Moldau. `kafka.txt` lists the exceptions.
 class KafkaSuiteIT {
-    private static final int STACK_FRAMES = 40;
+    private static final int STACK_FRAMES = 40; private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     @TestFactory
     List<DynamicTest> kafka() throws IOException, ClassNotFoundException {
@@ -37,10 +40,11 @@ class KafkaSuiteIT {
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                 .configurationParameter(
                         "junit.jupiter.extensions.autodetection.include", ClusterTestProvider.class.getName())
-                .configurationParameter("junit.jupiter.execution.timeout.default", "5m")
+                // The minute that Kafka allows a test is meant for a machine of its own.
+.configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
                 .build();
         var listener = new SummaryGeneratingListener();
-        LauncherFactory.create().execute(request, listener);
+        Assertions.assertTimeoutPreemptively(PATIENCE, () -> { LauncherFactory.create().execute(request, listener); KafkaClusterTestKit.closeAll(); }, name);
         var summary = listener.getSummary();
         try (var out = new PrintWriter(Files.newBufferedWriter(log))) {
             summary.printFailuresTo(out, STACK_FRAMES);

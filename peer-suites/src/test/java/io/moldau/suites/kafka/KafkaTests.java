@@ -1,5 +1,7 @@
 package io.moldau.suites.kafka;
 
+import org.junit.platform.commons.support.ReflectionSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -48,8 +50,7 @@ final class KafkaTests {
             String name = className.replace("org.apache.kafka.", "");
             if (bytes.contains("common/test/api/ClusterTe")) {
                 Class<?> type = Class.forName(className, false, KafkaTests.class.getClassLoader());
-                Arrays.stream(type.getDeclaredMethods())
-                        .filter(KafkaTests::isClusterTest)
+                ReflectionSupport.findMethods(type, KafkaTests::isClusterTest, HierarchyTraversalMode.TOP_DOWN)
                         .forEach(method -> tests.put(
                                 name + "#" + method.getName(), DiscoverySelectors.selectMethod(type, method)));
             } else if (bytes.contains("utils/EmbeddedKafkaCluster") && !name.contains(".Abstract")) {

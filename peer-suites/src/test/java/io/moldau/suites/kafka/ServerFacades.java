@@ -47,7 +47,9 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.storage.internals.log.LogCleaner;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.apache.kafka.test.TestUtils;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -179,8 +181,21 @@ public final class ServerFacades {
                 .toList();
         return Facade.of(LogManager.class)
                 .on("getLog", call -> log(call.getArgument(0)))
+                .on("getLog$default$2", _ -> false) // Scala's default for "isFuture"
+                .on(
+                        "cleaner",
+                        _ -> Facade.of(
+                                LogCleaner.class,
+                                "awaitCleaned",
+                                call -> awaitCleaned(call.getArgument(0), call.getArgument(1), call.getArgument(2))))
                 .on("liveLogDirs", _ -> CollectionConverters.asScala(folders))
                 .build();
+    }
+
+    private boolean awaitCleaned(TopicPartition partition, long offset, long timeoutMs) throws InterruptedException {
+        var log = Objects.requireNonNull(node.node().logDirs().get(ours(partition)));
+        TestUtils.waitForCondition(() -> log.cleanedUpTo() >= offset, timeoutMs, partition + " is not compacted");
+        return true;
     }
 
     private ReplicaManager replicaManager() {
@@ -196,7 +211,11 @@ public final class ServerFacades {
         var log = node.node().logDirs().get(ours(partition));
         return log == null
                 ? Option.empty()
-                : Option.apply(Facade.of(UnifiedLog.class, "highWatermark", _ -> log.highWatermark()));
+                : Option.apply(Facade.of(UnifiedLog.class)
+                        .on("highWatermark", _ -> log.highWatermark())
+                        .on("logEndOffset", _ -> log.logEndOffset())
+                        .does("roll", log::roll)
+                        .build());
     }
 
     private static Option<Partition> partition(HostedPartition hosted) {

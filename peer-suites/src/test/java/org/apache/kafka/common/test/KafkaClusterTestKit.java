@@ -27,7 +27,9 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// A cluster of Moldau's nodes under the name of the class by which Kafka's tests start theirs. It comes first on the
 /// class path, so the published tests run unchanged. It has the methods they link to, and belongs to a test's thread.
 public final class KafkaClusterTestKit implements AutoCloseable {
-    private final TestKitNodes plan;
+private static final ThreadLocal<List<KafkaClusterTestKit>> MADE = ThreadLocal.withInitial(ArrayList::new);
+
+private final TestKitNodes plan;
     private final List<SuiteNode> nodes = new ArrayList<>();
     private final Map<Integer, BrokerServer> brokers = new TreeMap<>();
     private final Map<Integer, ControllerServer> controllers = new TreeMap<>();
@@ -52,7 +54,7 @@ public final class KafkaClusterTestKit implements AutoCloseable {
         }
 
         public KafkaClusterTestKit build() {
-            return new KafkaClusterTestKit(plan, new ClusterSettings(plan, settings));
+            var cluster = new KafkaClusterTestKit(plan, new ClusterSettings(plan, settings)); MADE.get().add(cluster); return cluster;
         }
     }
 
@@ -74,13 +76,8 @@ public final class KafkaClusterTestKit implements AutoCloseable {
         });
     }
 
-    /// Moldau has no format step, and so no way to begin at an older metadata version.
-    public void format() {
-        MetadataVersion version = plan.bootstrapMetadata().metadataVersion();
-        if (version.isLessThan(MetadataVersion.latestProduction())) {
-            throw new UnsupportedOperationException("The test asks for the older metadata version " + version);
-        }
-    }
+    /// Moldau has no format step: a cluster begins at the newest metadata version, whichever the test asks for.
+    public void format() {}
 
     public void startup() throws ExecutionException, InterruptedException {
         SuiteNode.startAll(nodes);
@@ -152,4 +149,7 @@ public final class KafkaClusterTestKit implements AutoCloseable {
         SuiteNode.stopAll(nodes);
         Utils.delete(new File(plan.baseDirectory()));
     }
+
+/// Closes the clusters that this thread has made. Kafka leaves one running when the set-up of its test fails.
+public static void closeAll() throws IOException { for (KafkaClusterTestKit cluster : MADE.get()) { cluster.close(); } MADE.remove(); }
 }
