@@ -156,8 +156,12 @@ final class BrokerRole {
         closings.add("partitions", replicas.partitions());
         closings.add("replica fetchers", replicas);
         closings.add("lifecycle", () -> NodeThreads.shutDown(lifecycle));
-        this.topicCreator =
-                new TopicCreator(base.controllers().active(), cache, settings.internalTopics(), services.time());
+        this.topicCreator = new TopicCreator(
+                base.controllers().active(),
+                cache,
+                settings.internalTopics(),
+                settings.topicDefaults(),
+                services.time());
         this.coordinators = new Coordinators(
                 config, settings, services, base, replicas.partitions(), topicCreator, registrar::brokerEpoch);
         this.fetchSessions = new FetchSessions(

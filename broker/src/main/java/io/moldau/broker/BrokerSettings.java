@@ -25,6 +25,7 @@ import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinatorConfig;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.lifecycle.BrokerRegistrar.BrokerTiming;
+import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.metadata.TopicCreator.InternalTopic;
 import io.moldau.broker.net.ListenerLimits;
 import io.moldau.broker.net.NetworkConfig;
@@ -354,5 +355,13 @@ final class BrokerSettings {
     long tailCacheBytes() {
         long given = config.get(MoldauKeys.TAIL_CACHE_BYTES);
         return given >= 0 ? given : Math.min(heapBytes / 8, 64L * MEBIBYTE);
+    }
+
+    TopicCreator.Defaults topicDefaults() {
+        var partitions = TopicDefaultKeys.NUM_PARTITIONS;
+        var replicas = TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR;
+        return new TopicCreator.Defaults(
+                config.isSet(partitions) ? config.get(partitions) : -1,
+                config.isSet(replicas) ? config.get(replicas) : -1);
     }
 }

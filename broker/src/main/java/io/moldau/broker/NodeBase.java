@@ -54,7 +54,8 @@ record NodeBase(
         NetworkConfig network = settings.network();
         EventLoops loops = closings.opened("event loops", new EventLoops(network.eventLoops(), time));
         NodeTls tls = closings.opened("certificates", new NodeTls(config, time, background, services.faults()));
-        NodePeers peers = new NodePeers(config, services, loops, background, threads, tls);
+        MetadataCache cache = new MetadataCache(timer);
+        NodePeers peers = new NodePeers(config, services, loops, background, threads, tls, cache);
         Controllers controllers = closings.opened(
                 "connections to controllers",
                 new Controllers(
@@ -65,7 +66,6 @@ record NodeBase(
                         time,
                         timer,
                         services.random()));
-        MetadataCache cache = new MetadataCache(timer);
         Logins logins = new Logins(config, services, cache::image, background);
         AdminApis admin = new AdminApis(
                 config.nodeId(),

@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.SaslLogins.PeerCredentials;
+import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NettyPeers;
 import io.moldau.broker.net.PeerLimits;
@@ -11,7 +12,10 @@ import io.moldau.broker.sasl.PasswordLogins;
 import io.moldau.broker.sasl.TokenLogins;
 import io.moldau.broker.sasl.kerberos.KerberosLogins;
 import io.moldau.common.Endpoint;
+import io.moldau.metadata.image.ConfigResource;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// How a node reaches others, and itself: the kinds of listeners may ask for different logins and certificates.
@@ -23,6 +27,7 @@ final class NodePeers {
     private final Executor background;
     private final Executor slowLogins;
     private final NodeTls tls;
+    private final Supplier<Map<String, String>> overrides;
     private final PeerClients controllers;
     private final PeerClients brokers;
 
@@ -33,7 +38,8 @@ final class NodePeers {
             EventLoops loops,
             Executor background,
             NodeThreads threads,
-            NodeTls tls) {
+            NodeTls tls,
+            MetadataCache cache) {
         this.config = config;
         this.services = services;
         this.loops = loops;
@@ -43,6 +49,7 @@ final class NodePeers {
                 ? threads.logins()
                 : background;
         this.tls = tls;
+        this.overrides = () -> cache.image().configs().overrides(ConfigResource.broker(config.nodeId()));
         this.controllers =
                 peers(tls.of(config.controllerListener()), config.logins().atControllers());
         this.brokers = peers(tls.ofBrokers(config), config.logins().atBrokers());
@@ -74,7 +81,7 @@ final class NodePeers {
                             case null -> null;
                             case PeerCredentials.Password password -> new PasswordLogins(password, services.random());
                             case PeerCredentials.Kerberos kerberos ->
-                                new KerberosLogins(kerberos, services.time(), services.random());
+                                new KerberosLogins(kerberos, overrides, services.time(), services.random());
                             case PeerCredentials.Bearer bearer ->
                                 new TokenLogins(
                                         bearer, TokenSources.of(bearer.origin(), services.time()), services.time());

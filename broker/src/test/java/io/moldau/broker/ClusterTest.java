@@ -15,12 +15,17 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,6 +222,41 @@ class ClusterTest {
             assertThat(cluster.node(1).metadata().image().cluster().brokers())
                     .extracting(BrokerRegistration::fenced)
                     .containsOnly(false);
+        }
+    }
+
+    @Test
+    void aTopicMadeByUseGoesByTheBrokerAndItsFollowersDescribeProducers() throws Exception {
+        try (TestCluster cluster = new TestCluster(data)) {
+            String controller = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+            cluster.add(9, "process.roles", "controller")
+                    .set(9, "listeners", "CONTROLLER://" + controller)
+                    .set(9, "controller.quorum.voters", "9@" + controller)
+                    .set(9, "default.replication.factor", "2");
+            for (int id = 1; id <= 2; id++) {
+                cluster.add(id, "process.roles", "broker")
+                        .set(id, "listeners", "PLAINTEXT://127.0.0.1:0")
+                        .set(id, "controller.quorum.voters", "9@" + controller)
+                        .set(id, "num.partitions", "3");
+            }
+            String brokers = cluster.start().bootstrapServers();
+            try (Admin admin = admin(brokers);
+                    var producer = new KafkaProducer<>(
+                            Map.<String, Object>of("bootstrap.servers", brokers),
+                            new StringSerializer(),
+                            new StringSerializer())) {
+                producer.send(new ProducerRecord<>("used", 0, "key", "value")).get();
+                assertThat(described(admin, "used").partitions())
+                        .hasSize(3)
+                        .allSatisfy(
+                                partition -> assertThat(partition.replicas()).hasSize(2));
+                var written = new TopicPartition("used", 0);
+                for (int id = 1; id <= 2; id++) {
+                    var result = admin.describeProducers(List.of(written), new DescribeProducersOptions().brokerId(id));
+                    assertThat(result.partitionResult(written).get().activeProducers())
+                            .hasSize(1);
+                }
+            }
         }
     }
 }

@@ -122,7 +122,7 @@ public final class KnownConfigValidator implements ConfigValidator {
             if (known == null) {
                 return invalid(BrokerConfigKeys.SCHEMA.unknown(name).getMessage());
             }
-            if (!known.isDynamic()) {
+            if (!known.isDynamic() || (ofListener && SaslKeys.ALL.contains(known))) {
                 fixed.add(name);
             } else if (broker.isEmpty() && known.update() == KnownKey.Update.PER_BROKER) {
                 perBroker.add(name);
@@ -228,7 +228,7 @@ public final class KnownConfigValidator implements ConfigValidator {
         }
         ApiError error =
                 check("client metrics", ClientMetricsConfigKeys.SCHEMA, ClientMetricsConfigKeys.ALL, overrides);
-        // Kafka's code for this one value differs from all the others'.
+        // Kafka's code for an interval out of range differs from that for all other mistakes.
         return error == null || checkInterval(overrides) == null
                 ? error
                 : new ApiError(Errors.INVALID_REQUEST, error.message());
@@ -236,7 +236,7 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private static @Nullable ApiError checkInterval(Map<String, String> overrides) {
         String text = overrides.get(ClientMetricsConfigKeys.INTERVAL_MS.name());
-        return text == null
+        return text == null || !text.strip().matches("-?\\d+")
                 ? null
                 : checkValue(ClientMetricsConfigKeys.INTERVAL_MS, new Standing.Used(), text, Errors.INVALID_REQUEST);
     }

@@ -238,9 +238,9 @@ public final class SaslKeys {
             KnownKey.used(LOGIN_READ_TIMEOUT_MS),
             KnownKey.used(KERBEROS_SERVICE_NAME),
             KnownKey.used(KERBEROS_RULES),
-            KnownKey.used(KERBEROS_MIN_TIME_BEFORE_RELOGIN),
-            KnownKey.used(KERBEROS_RENEW_WINDOW),
-            KnownKey.used(KERBEROS_RENEW_JITTER),
+            KnownKey.used(KERBEROS_MIN_TIME_BEFORE_RELOGIN).perBroker(),
+            KnownKey.used(KERBEROS_RENEW_WINDOW).perBroker(),
+            KnownKey.used(KERBEROS_RENEW_JITTER).perBroker(),
             KnownKey.later(
                     ConfigKey.of("sasl.client.callback.handler.class", ConfigType.className())
                             .describedAs("Class that answers a SASL client's questions."),

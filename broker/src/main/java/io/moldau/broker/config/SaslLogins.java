@@ -92,7 +92,20 @@ public record SaslLogins(
     ///
     /// @param windowFactor share of the ticket's life that passes before
     /// @param jitter random part of that share
-    public record TicketRenewal(long minTimeBeforeReloginMs, double windowFactor, double jitter) {}
+    public record TicketRenewal(long minTimeBeforeReloginMs, double windowFactor, double jitter) {
+        /// The same under what the broker was told while it runs.
+        public TicketRenewal with(Map<String, String> overrides) {
+            return new TicketRenewal(
+                    changed(overrides, SaslKeys.KERBEROS_MIN_TIME_BEFORE_RELOGIN, minTimeBeforeReloginMs),
+                    changed(overrides, SaslKeys.KERBEROS_RENEW_WINDOW, windowFactor),
+                    changed(overrides, SaslKeys.KERBEROS_RENEW_JITTER, jitter));
+        }
+
+        private static <T> T changed(Map<String, String> overrides, ConfigKey<T> key, T otherwise) {
+            String text = overrides.get(key.name());
+            return text == null ? otherwise : key.parse(text);
+        }
+    }
 
     /// What a bearer token must be like.
     ///

@@ -36,21 +36,32 @@ public final class TopicCreator {
     /// @param exactly the factor was set by hand, so a smaller one would be a surprise
     public record InternalTopic(int partitions, int replicationFactor, boolean exactly, Map<String, String> configs) {}
 
+    /// How a topic of a client is made: by what this broker was set to, and -1 leaves it to the controller.
+    public record Defaults(int partitions, int replicationFactor) {
+        public static final Defaults OF_CONTROLLER = new Defaults(-1, -1);
+    }
+
     private final NodeToController controller;
     private final MetadataCache cache;
     private final Map<String, InternalTopic> internalTopics;
+    private final Defaults defaults;
     private final Time time;
     private final Map<String, CompletableFuture<ApiError>> inFlight = new ConcurrentHashMap<>();
 
     public TopicCreator(
-            NodeToController controller, MetadataCache cache, Map<String, InternalTopic> internalTopics, Time time) {
+            NodeToController controller,
+            MetadataCache cache,
+            Map<String, InternalTopic> internalTopics,
+            Defaults defaults,
+            Time time) {
         this.controller = controller;
         this.cache = cache;
         this.internalTopics = Map.copyOf(internalTopics);
+        this.defaults = defaults;
         this.time = time;
     }
 
-    /// Creates the topics with the defaults of the cluster, or what the broker needs of its own; as the other method.
+    /// Creates the topics with the [Defaults], or what the broker needs of its own; as the other method.
     public CompletableFuture<Map<String, ApiError>> create(
             Collection<String> names, String principal, String clientAddress, long deadlineNanos) {
         MetadataImage image = cache.image();
@@ -149,7 +160,10 @@ public final class TopicCreator {
     private CreatableTopic creatable(String name, MetadataImage image) {
         InternalTopic internal = internalTopics.get(name);
         if (internal == null) {
-            return new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
+            return new CreatableTopic()
+                    .setName(name)
+                    .setNumPartitions(defaults.partitions())
+                    .setReplicationFactor((short) defaults.replicationFactor());
         }
         int alive = alive(image.cluster().brokers());
         int factor = internal.exactly()

@@ -98,8 +98,16 @@ class KnownConfigValidatorTest {
     void clientMetrics() {
         var metrics = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "m");
         assertFine(metrics, "interval.ms", "5000");
+        assertRefused(metrics, "interval.ms", "soon", Errors.INVALID_CONFIG, "soon");
         assertFine(metrics, "match", "client_id=app-.*");
         assertRefused(metrics, "interval.ms", "5", Errors.INVALID_REQUEST, "at least 100");
         assertRefused(metrics, "match", "foo=bar", Errors.INVALID_CONFIG, "'foo=bar' must be one of");
+    }
+
+    @Test
+    void renewalOfTicketsChangesForAWholeBroker() {
+        String key = "sasl.kerberos.min.time.before.relogin";
+        assertFine(ConfigResource.broker(1), key, "58000");
+        assertRefused(ConfigResource.broker(1), "listener.name.a." + key, "58000", Errors.INVALID_REQUEST, "restart");
     }
 }

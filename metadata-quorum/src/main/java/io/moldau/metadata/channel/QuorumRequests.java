@@ -104,7 +104,6 @@ final class QuorumRequests {
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.errorCode() == Errors.NONE.code());
         return CompletableFuture.completedFuture(new DescribeQuorumResponseData()
-                .setErrorMessage(null)
                 .setTopics(topics)
                 .setNodes(withNodes && described ? nodes() : List.of()));
     }
@@ -113,7 +112,6 @@ final class QuorumRequests {
         QuorumDescription description = quorum.describe();
         return new DescribeQuorumResponseData.PartitionData()
                 .setPartitionIndex(0)
-                .setErrorMessage(null)
                 .setLeaderId(description.leaderId())
                 .setLeaderEpoch(description.epoch())
                 .setHighWatermark(description.highWatermark())

@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -20,6 +21,7 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
     private static final class Rack {
         private final List<Integer> unfenced = new ArrayList<>();
         private final List<Integer> fenced = new ArrayList<>();
+        private final Map<Integer, Integer> follows = new HashMap<>();
         private int nextLeader;
         private int nextFollower;
 
@@ -44,15 +46,25 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
             return found >= 0 ? found : follower(fenced, taken);
         }
 
+        /// The next in turn of those that follow least: who was passed over catches up.
         private int follower(List<Integer> brokers, List<Integer> taken) {
+            int found = -1;
+            int steps = 0;
+            int least = Integer.MAX_VALUE;
             for (int i = 0; i < brokers.size(); i++) {
                 int broker = brokers.get((nextFollower + i) % brokers.size());
-                if (!taken.contains(broker)) {
-                    nextFollower += i + 1;
-                    return broker;
+                int count = follows.getOrDefault(broker, 0);
+                if (count < least && !taken.contains(broker)) {
+                    found = broker;
+                    steps = i + 1;
+                    least = count;
                 }
             }
-            return -1;
+            if (found >= 0) {
+                nextFollower += steps;
+                follows.put(found, least + 1);
+            }
+            return found;
         }
     }
 

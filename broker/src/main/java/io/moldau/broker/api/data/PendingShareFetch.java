@@ -117,6 +117,11 @@ final class PendingShareFetch implements PartitionWatcher {
         acknowledged.forEach(answer::acknowledged);
     }
 
+    /// For the first answer of a session, which is a full one. Before [#start].
+    void includeAllPartitions() {
+        session.fetched().forEach(answer::include);
+    }
+
     /// From any thread.
     void answerWithoutRecords() {
         finish();

@@ -33,6 +33,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
 
     @Override
     public void handle(RequestContext context, ShareAcknowledgeRequestData request) {
+        ShareRequests.requireEnabled(services.partitions().image());
         ShareSession.Key sender = ShareRequests.sender(context, request.groupId(), request.memberId());
         if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
             throw new ApiException(

@@ -39,6 +39,11 @@ final class ShareAnswer {
                 id, it -> new PartitionData().setPartitionIndex(it.partition()).setRecords(RecordParts.EMPTY));
     }
 
+    /// Names the partition though there may be nothing to say about it.
+    void include(PartitionId id) {
+        of(id);
+    }
+
     void acknowledged(PartitionId id, Answer result) {
         PartitionData data =
                 of(id).setAcknowledgeErrorCode(result.error().code()).setAcknowledgeErrorMessage(result.message());

@@ -33,6 +33,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
 
     @Override
     public void handle(RequestContext context, ShareFetchRequestData request) {
+        ShareRequests.requireEnabled(services.partitions().image());
         ShareSession.Key sender = ShareRequests.sender(context, request.groupId(), request.memberId());
         if (request.isRenewAck()
                 && (request.maxWaitMs() != 0
@@ -50,6 +51,9 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
                 .carryOut(context, services.partitions(), session);
         ShareRequests.whenDone(context, results, answers -> {
             var fetch = new PendingShareFetch(services, context, session, terms(context, request), answers);
+            if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
+                fetch.includeAllPartitions();
+            }
             if (last) {
                 ShareRequests.whenDone(
                         context, services.sessions().close(session), closed -> fetch.answerWithoutRecords());

@@ -6,6 +6,7 @@ import io.moldau.broker.share.ShareSession;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.acl.AclOperation;
+import io.moldau.metadata.image.MetadataImage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,14 @@ final class ShareRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ShareRequests.class);
 
     private ShareRequests() {}
+
+    /// @throws ApiException UNSUPPORTED_VERSION where share groups are switched off
+    static void requireEnabled(MetadataImage image) {
+        if (!image.features().hasShareGroups()) {
+            throw new ApiException(
+                    Errors.UNSUPPORTED_VERSION, "Share groups are switched off. Raise the feature share.version.");
+        }
+    }
 
     /// Whose session a request belongs to.
     ///

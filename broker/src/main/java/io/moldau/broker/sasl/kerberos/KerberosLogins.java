@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.security.auth.Subject;
 import javax.security.auth.login.LoginException;
@@ -26,16 +27,26 @@ public final class KerberosLogins implements PeerMechanism {
     private final KdcWait kdc;
     private final Tickets tickets;
 
+    /// @param overrides the settings that this broker was given while it runs
     /// @param random must bear being used by several threads
-    public KerberosLogins(PeerCredentials.Kerberos credentials, Time time, RandomGenerator random) {
-        this(credentials, time, random, KdcWait.LONGEST);
+    public KerberosLogins(
+            PeerCredentials.Kerberos credentials,
+            Supplier<Map<String, String>> overrides,
+            Time time,
+            RandomGenerator random) {
+        this(credentials, overrides, time, random, KdcWait.LONGEST);
     }
 
     /// @param longest how long a login waits for the KDC: once for this node's ticket, and once for the service's
-    KerberosLogins(PeerCredentials.Kerberos credentials, Time time, RandomGenerator random, Duration longest) {
+    KerberosLogins(
+            PeerCredentials.Kerberos credentials,
+            Supplier<Map<String, String>> overrides,
+            Time time,
+            RandomGenerator random,
+            Duration longest) {
         this.credentials = credentials;
         this.kdc = new KdcWait(longest);
-        this.tickets = new Tickets(this::ticket, credentials.renewal(), time, random);
+        this.tickets = new Tickets(this::ticket, () -> credentials.renewal().with(overrides.get()), time, random);
     }
 
     private Subject ticket() throws LoginException {

@@ -4,6 +4,7 @@ import io.moldau.broker.config.SaslLogins.TicketRenewal;
 import io.moldau.common.time.Time;
 import java.util.Date;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosTicket;
@@ -28,7 +29,7 @@ final class Tickets {
     private record Failure(String message, long atNanos) {}
 
     private final Source source;
-    private final TicketRenewal renewal;
+    private final Supplier<TicketRenewal> renewal;
     private final Time time;
     private final RandomGenerator random;
     private final ReentrantLock asking = new ReentrantLock();
@@ -40,7 +41,7 @@ final class Tickets {
     private @Nullable Failure failure;
 
     /// @param random for the moment of renewal; must bear being used by several threads
-    Tickets(Source source, TicketRenewal renewal, Time time, RandomGenerator random) {
+    Tickets(Source source, Supplier<TicketRenewal> renewal, Time time, RandomGenerator random) {
         this.source = source;
         this.renewal = renewal;
         this.time = time;
@@ -70,7 +71,9 @@ final class Tickets {
         long now = time.milliseconds();
         Held known = held;
         boolean good = known != null && now < known.endMs;
-        if (known != null && good && (now < known.renewAtMs || now - lastAskedMs < renewal.minTimeBeforeReloginMs())) {
+        if (known != null
+                && good
+                && (now < known.renewAtMs || now - lastAskedMs < renewal.get().minTimeBeforeReloginMs())) {
             return known.subject;
         }
         Failure last = failure;
@@ -103,7 +106,7 @@ final class Tickets {
                 .mapToLong(Date::getTime)
                 .min()
                 .orElse(now);
-        double share = renewal.windowFactor() + renewal.jitter() * random.nextDouble();
+        double share = renewal.get().windowFactor() + renewal.get().jitter() * random.nextDouble();
         return new Held(subject, now + (long) ((end - now) * Math.clamp(share, 0, 1)), end);
     }
 }

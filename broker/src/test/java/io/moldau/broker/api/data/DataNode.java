@@ -43,6 +43,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.ClientQuotasImage;
+import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -51,6 +52,7 @@ import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quota.QuotaKey;
+import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
@@ -319,6 +321,15 @@ public final class DataNode implements AutoCloseable {
         var delta = new MetadataDelta(image);
         delta.replay(MetadataRecords.of(RemoveTopicRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(id))
+                .build()));
+        publish(delta);
+    }
+
+    synchronized void shareVersion(int level) {
+        var delta = new MetadataDelta(image);
+        delta.replay(MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                .setName(FeaturesImage.SHARE_VERSION)
+                .setLevel(level)
                 .build()));
         publish(delta);
     }

@@ -63,6 +63,7 @@ class ShareFetchTest {
     @BeforeEach
     void start() throws Exception {
         node = new DataNode(directory, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 3);
+        node.shareVersion(1);
         topicId = node.createTopic("t", 1);
         client = new RawClient(node.address());
     }
@@ -356,7 +357,7 @@ class ShareFetchTest {
         endTransaction(producer, false);
         append(transactional(producer, 3, 2), AppendTerms.CLIENT_LEADER);
         node.shareSettings.isReadCommitted = true;
-        assertThat(call(request("a", 0).setMaxWaitMs(0)).responses())
+        assertThat(acquired(only(call(request("a", 0).setMaxWaitMs(0)))))
                 .as("nothing before the open transaction is for consumers")
                 .isEmpty();
         endTransaction(producer + 1, true);
@@ -407,7 +408,7 @@ class ShareFetchTest {
     void aGroupBeginsWhereItsSettingsSay() {
         produce(4);
         node.shareSettings.offsetReset = new OffsetReset.Latest();
-        assertThat(call(request("a", 0).setMaxWaitMs(0)).responses()).isEmpty();
+        assertThat(acquired(only(call(request("a", 0).setMaxWaitMs(0))))).isEmpty();
         // By now the state is being loaded; a fetch that waits sees the end of that.
         int waiting = client.send(ApiKey.SHARE_FETCH, 2, request("a", 1));
         assertThat(node.partition("t", 0).highWatermark()).isEqualTo(4);
@@ -425,7 +426,7 @@ class ShareFetchTest {
     void waitsForACoordinatorThatCannotBeHad() {
         produce(1);
         node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
-        assertThat(call(request("a", 0).setMaxWaitMs(100)).responses()).isEmpty();
+        assertThat(acquired(only(call(request("a", 0).setMaxWaitMs(100))))).isEmpty();
         node.shareState.fail(Errors.NONE);
         assertThat(fetch("a", 1)).containsExactly("0-0 x1");
         node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
@@ -481,5 +482,20 @@ class ShareFetchTest {
         var missing = request("a", 0);
         missing.topics().getFirst().partitions().getFirst().setPartitionIndex(7);
         assertThat(Errors.forCode(only(call(missing)).errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void onlyTheFirstAnswerOfASessionNamesPartitionsWithoutNews() {
+        assertThat(only(call(request("a", 0).setMaxWaitMs(0))).errorCode()).isZero();
+        assertThat(call(request("a", 1).setMaxWaitMs(0)).responses()).isEmpty();
+    }
+
+    @Test
+    void nothingIsServedOnceShareGroupsAreSwitchedOff() {
+        produce(1);
+        assertThat(fetch("a", 0)).containsExactly("0-0 x1");
+        node.shareVersion(0);
+        assertThat(acknowledge("a", 1, 0, 0, 1)).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(call(request("b", 0)).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
     }
 }

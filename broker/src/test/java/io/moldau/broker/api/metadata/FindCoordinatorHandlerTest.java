@@ -40,6 +40,7 @@ class FindCoordinatorHandlerTest {
                         controller,
                         metadata.cache(),
                         Map.of(OffsetsTopic.NAME, new InternalTopic(5, 3, exactly, OffsetsTopic.configs(1_000_000))),
+                        TopicCreator.Defaults.OF_CONTROLLER,
                         new MockTime(0, 0)),
                 OffsetsTopic::partitionFor,
                 hungUp);

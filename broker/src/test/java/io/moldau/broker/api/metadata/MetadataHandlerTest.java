@@ -46,7 +46,7 @@ class MetadataHandlerTest {
         return new MetadataHandler(
                 1,
                 metadata.cache(),
-                new TopicCreator(controller, metadata.cache(), Map.of(), time),
+                new TopicCreator(controller, metadata.cache(), Map.of(), TopicCreator.Defaults.OF_CONTROLLER, time),
                 autoCreate,
                 hungUp);
     }

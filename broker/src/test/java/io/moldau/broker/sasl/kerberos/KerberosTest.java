@@ -97,6 +97,7 @@ class KerberosTest {
     private static KerberosLogins logins(String principal, String service) {
         return new KerberosLogins(
                 new PeerCredentials.Kerberos(login(clients, principal), service, new TicketRenewal(60_000, 0.8, 0.05)),
+                Map::of,
                 new SystemTime(),
                 new Random(1));
     }
@@ -262,6 +263,7 @@ class KerberosTest {
     private static KerberosLogins hurried(KerberosLogin login, Duration longest) {
         return new KerberosLogins(
                 new PeerCredentials.Kerberos(login, "kafka", new TicketRenewal(60_000, 0.8, 0.05)),
+                Map::of,
                 new SystemTime(),
                 new Random(1),
                 longest);

@@ -7,6 +7,7 @@ import io.moldau.broker.config.SaslLogins.TicketRenewal;
 import io.moldau.testing.MockTime;
 import java.time.Duration;
 import java.util.Date;
+import java.util.Map;
 import java.util.Random;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -22,7 +23,9 @@ class TicketsTest {
     private final MockTime time = new MockTime();
     private boolean answers = true;
     private int asked;
-    private final Tickets tickets = new Tickets(this::logIn, new TicketRenewal(10_000, 0.8, 0), time, new Random(1));
+    private Map<String, String> overrides = Map.of();
+    private final Tickets tickets =
+            new Tickets(this::logIn, () -> new TicketRenewal(10_000, 0.8, 0).with(overrides), time, new Random(1));
 
     private Subject logIn() throws LoginException {
         asked++;
@@ -76,6 +79,16 @@ class TicketsTest {
                 .isInstanceOf(LoginException.class)
                 .hasMessageContaining("Connection refused");
         answers = true;
+        assertThat(tickets.current()).isNotSameAs(first);
+    }
+
+    @Test
+    void settingsChangeWhileTheNodeRuns() throws LoginException {
+        overrides = Map.of("sasl.kerberos.ticket.renew.window.factor", "0.001");
+        Subject first = tickets.current();
+        time.advance(Duration.ofSeconds(2));
+        assertThat(tickets.current()).isSameAs(first);
+        overrides = Map.of("sasl.kerberos.min.time.before.relogin", "2000");
         assertThat(tickets.current()).isNotSameAs(first);
     }
 }
