@@ -39,7 +39,8 @@ final class BenchClientCells {
                         200,
                         FetchLoad.of(BenchTransactions.FILLED).onlyCommitted(),
                         4),
-                new BenchCommitsCell("G1", "offsets committed one after the other by 10 groups", clients));
+                new BenchCommitsCell("G1", "offsets committed one after the other by 10 groups", clients),
+                new BenchShareCell("Q1", "read and accept by Kafka's share consumer, records of 1 KiB", clients));
     }
 
     static Properties properties(Target target) {

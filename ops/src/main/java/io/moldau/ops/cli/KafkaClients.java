@@ -3,6 +3,8 @@ package io.moldau.ops.cli;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -27,6 +29,14 @@ record KafkaClients(Machine machine) implements Clients {
         return Bootstrap.made(
                 properties,
                 () -> new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    }
+
+    @Override
+    public ShareConsumer<byte[], byte[]> shareConsumer(Properties properties) {
+        Bootstrap.check(properties, machine);
+        return Bootstrap.made(
+                properties,
+                () -> new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
     /// A cluster behind the Admin client.

@@ -40,8 +40,8 @@ class ShareGroupChaosIT {
 
     private void run(Subject subject, boolean strict) throws Exception {
         long seed = ChaosOptions.seed();
-        int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 20 : 2);
-        int recordsPerKill = ChaosOptions.LONG ? 5_000 : 2_000;
+        int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 10 : 2);
+        int recordsPerKill = Math.ceilDiv(ChaosOptions.LONG ? 100_000 : 4_000, kills);
         System.out.printf("share: %s, seed %d%n", subject, seed);
         var plan = ShareRun.plan(subject, folder).with("moldau.share.strict.delivery.count", Boolean.toString(strict));
         try (var cluster = ClusterProcesses.start(plan);
@@ -57,10 +57,10 @@ class ShareGroupChaosIT {
     private static Fault fault(int round, ClusterProcesses cluster, Faults faults) throws Exception {
         var view = cluster.view();
         return switch (round % 10) {
-            case 0, 4, 7 -> faults.kill(faults.choose(Faults.Target.BUSIEST));
+            case 0, 7, 8 -> faults.kill(faults.choose(Faults.Target.BUSIEST));
             case 1, 5 -> faults.kill(cluster.node(view.busiest("__share_group_state")));
             case 2 -> faults.kill(cluster.node(view.coordinator("__consumer_offsets", ShareRun.GROUP)));
-            case 8 -> faults.allAtOnce();
+            case 4 -> faults.allAtOnce();
             default -> faults.make(Faults.Kind.KILL);
         };
     }

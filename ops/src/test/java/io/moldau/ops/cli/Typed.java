@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -59,6 +60,11 @@ final class Typed {
     int run(String line) {
         var notes = new PrintWriter(error, true);
         var clients = new Clients() {
+            @Override
+            public ShareConsumer<byte[], byte[]> shareConsumer(Properties properties) {
+                throw new UnsupportedOperationException("only benches of real nodes have one");
+            }
+
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 client.putAll(properties);

@@ -41,7 +41,7 @@ final class CrashingShareMember extends ShareMember {
     /// Of crashes: the connection stays, as when a machine stops.
     private static final int HANGS_ONE_IN = 8;
     private static final int MAX_RECORDS = 100;
-    private static final Duration RECONNECT = Duration.ofMillis(100);
+    private static final Duration RECONNECT = Duration.ofMillis(200);
 
     private final NodeHandle broker;
 

@@ -29,11 +29,11 @@ class ShareCheckerTest {
     }
 
     private void confirmed(int count, long at, AcknowledgeType answer) {
-        history.deliveries().add(new Delivery(PLACE, count, new Interval(at, at + 1), at + 2, answer, at + 3));
+        history.add(new Delivery(PLACE, count, new Interval(at, at + 1), at + 2, answer, at + 3));
     }
 
     private void held(int count, long at, long until) {
-        history.deliveries().add(new Delivery(PLACE, count, new Interval(at, at + 1), until, null, Delivery.NEVER));
+        history.add(new Delivery(PLACE, count, new Interval(at, at + 1), until, null, Delivery.NEVER));
     }
 
     private void kill(long at) {
@@ -103,7 +103,7 @@ class ShareCheckerTest {
 
     @Test
     void anAnswerThatWasNotConfirmedPromisesNothing() {
-        history.deliveries().add(new Delivery(PLACE, 1, new Interval(0, 1), 2, ACCEPT, Delivery.NEVER));
+        history.add(new Delivery(PLACE, 1, new Interval(0, 1), 2, ACCEPT, Delivery.NEVER));
         confirmed(2, 10, ACCEPT);
         assertThat(found()).isEmpty();
     }

@@ -11,9 +11,22 @@ import java.util.stream.Collectors;
 ///
 /// @param written the value of each record that the brokers acknowledged
 /// @param kills of brokers
-record ShareHistory(Map<Place, String> written, Queue<Delivery> deliveries, Queue<Interval> kills) {
+/// @param progress by partition, the highest offset that the group is known to be done with
+record ShareHistory(
+        Map<Place, String> written, Queue<Delivery> deliveries, Queue<Interval> kills, Map<Integer, Long> progress) {
     ShareHistory() {
-        this(new ConcurrentHashMap<>(), new ConcurrentLinkedQueue<>(), new ConcurrentLinkedQueue<>());
+        this(
+                new ConcurrentHashMap<>(),
+                new ConcurrentLinkedQueue<>(),
+                new ConcurrentLinkedQueue<>(),
+                new ConcurrentHashMap<>());
+    }
+
+    void add(Delivery delivery) {
+        deliveries.add(delivery);
+        if (delivery.isFinal()) {
+            progress.merge(delivery.place().partition(), delivery.place().offset(), Math::max);
+        }
     }
 
     Map<Place, List<Delivery>> byRecord() {

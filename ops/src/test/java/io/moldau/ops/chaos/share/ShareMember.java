@@ -48,8 +48,7 @@ abstract class ShareMember implements Runnable {
     /// To be called before the locks are let go.
     void abandon(List<Held> held, Interval fetch) {
         long now = System.nanoTime();
-        held.forEach(
-                it -> history.deliveries().add(new Delivery(it.place(), it.count(), fetch, now, null, Delivery.NEVER)));
+        held.forEach(it -> history.add(new Delivery(it.place(), it.count(), fetch, now, null, Delivery.NEVER)));
     }
 
     /// Accepts, releases or rejects each by chance.
@@ -64,14 +63,13 @@ abstract class ShareMember implements Runnable {
             confirmed.addAll(send.apply(answers));
         } finally {
             long now = System.nanoTime();
-            answers.forEach((it, answer) -> history.deliveries()
-                    .add(new Delivery(
-                            it.place(),
-                            it.count(),
-                            fetch,
-                            began,
-                            answer,
-                            confirmed.contains(it.place().partition()) ? now : Delivery.NEVER)));
+            answers.forEach((it, answer) -> history.add(new Delivery(
+                    it.place(),
+                    it.count(),
+                    fetch,
+                    began,
+                    answer,
+                    confirmed.contains(it.place().partition()) ? now : Delivery.NEVER)));
         }
     }
 

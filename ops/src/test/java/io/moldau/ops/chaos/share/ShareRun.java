@@ -145,12 +145,8 @@ public final class ShareRun implements AutoCloseable {
         cluster.await(
                 "the group to go on in every partition",
                 PATIENCE,
-                () -> history.deliveries().stream()
-                                .filter(it -> it.isFinal() && it.place().offset() >= firstNew)
-                                .map(it -> it.place().partition())
-                                .distinct()
-                                .count()
-                        == PARTITIONS);
+                () -> IntStream.range(0, PARTITIONS)
+                        .allMatch(it -> history.progress().getOrDefault(it, -1L) >= firstNew));
     }
 
     private void awaitInSync() {
