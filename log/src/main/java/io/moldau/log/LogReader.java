@@ -132,8 +132,8 @@ final class LogReader {
         var found = new ArrayList<AbortedTransaction>();
         try {
             for (int i = Math.max(current.floor(fromOffset), 0); i < segments.length; i++) {
-                for (var entry : segments[i].transactionIndex().entries()) {
-                    if (entry.lastOffset() >= fromOffset && entry.firstOffset() < upToOffset) {
+                for (var entry : segments[i].transactionIndex().entriesFrom(fromOffset)) {
+                    if (entry.firstOffset() < upToOffset) {
                         found.add(new AbortedTransaction(entry.producerId(), entry.firstOffset()));
                     }
                     if (entry.lastStableOffset() >= upToOffset) {
@@ -146,6 +146,41 @@ final class LogReader {
         } catch (IOException e) {
             throw home.failed(e);
         }
+    }
+
+    /// The same for a slice that was read from `fromOffset`: without those that begin far behind its end. A reader that
+    /// catches up would else be told of all later ones again with each answer.
+    List<AbortedTransaction> abortedTransactions(LogSlice slice, long fromOffset, long upToOffset) {
+        var current = content.opened();
+        int index = Math.max(current.floor(fromOffset), 0);
+        long end = upToOffset;
+        try {
+            if (!hasAbortedFrom(current, index, fromOffset)) {
+                return List.of();
+            }
+            var segment = current.segments()[index];
+            if (slice.isOf(segment)) {
+                int position = (int) slice.position() + slice.sizeInBytes();
+                long behind =
+                        segment.offsetBehind(position, environment.scratch().get());
+                end = Math.min(end, behind >= 0 ? behind : current.endOf(index));
+            }
+        } catch (IOException e) {
+            if (current.segments() == content.state().segments()) {
+                throw home.failed(e);
+            }
+            // A segment went while we were looking. To tell of more transactions than needed does no harm.
+        }
+        return abortedTransactions(fromOffset, end);
+    }
+
+    private static boolean hasAbortedFrom(LogState current, int index, long offset) throws IOException {
+        for (int i = index; i < current.segments().length; i++) {
+            if (!current.segments()[i].transactionIndex().entriesFrom(offset).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // ---- by time

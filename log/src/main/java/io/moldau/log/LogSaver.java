@@ -180,9 +180,16 @@ final class LogSaver {
         if (current.open()) {
             epochs.save();
             var segments = current.segments();
-            if (producers.isSnapshotDue() && segments.length > 0) {
+            if (segments.length == 0) {
+                return;
+            }
+            var active = segments[segments.length - 1];
+            boolean snapshotDue = producers.isSnapshotDue();
+            if (snapshotDue) {
                 producers.takeSnapshot(current.view().logEndOffset(), current);
-                segments[segments.length - 1].writeIndexes();
+            }
+            if (snapshotDue || active.hasLargeIndexes()) {
+                active.writeIndexes();
             }
         }
     }

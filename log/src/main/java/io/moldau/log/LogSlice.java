@@ -78,6 +78,10 @@ public final class LogSlice implements FileRecords {
         }
     }
 
+    boolean isOf(LogSegment other) {
+        return segment == other;
+    }
+
     private LogFile file() {
         if (segment == null) {
             throw new IllegalStateException("An empty slice has no file");

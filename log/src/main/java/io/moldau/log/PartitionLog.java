@@ -275,6 +275,11 @@ public final class PartitionLog {
         return reader.abortedTransactions(fromOffset, upToOffset);
     }
 
+    /// The aborted transactions with records in a slice that was read between these offsets, and few others.
+    public List<AbortedTransaction> abortedTransactions(LogSlice slice, long fromOffset, long upToOffset) {
+        return reader.abortedTransactions(slice, fromOffset, upToOffset);
+    }
+
     /// The first record whose time is at or behind `timestamp`, exact also inside a compressed batch; null if
     /// there is none below `upToOffset`.
     ///

@@ -970,9 +970,15 @@ public final class Partition {
         }
         List<AbortedTransaction> aborted = null;
         if (isolation == FetchIsolation.LAST_STABLE_OFFSET) {
-            aborted = records.sizeInBytes() == 0 ? List.of() : log.abortedTransactions(offset, upTo);
+            aborted = records.sizeInBytes() == 0 ? List.of() : abortedIn(records, offset, upTo);
         }
         return new PartitionRead.Data(committed, stable, view.logStartOffset(), upTo, records, aborted);
+    }
+
+    private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {
+        return records instanceof LogSlice slice
+                ? log.abortedTransactions(slice, offset, upTo)
+                : log.abortedTransactions(offset, upTo);
     }
 
     /// Null if the offset has just been deleted.

@@ -342,6 +342,11 @@ public final class LogSegment {
         timeIndex.write();
     }
 
+    /// Whether the indexes hold memory that [#writeIndexes] would give back.
+    public boolean hasLargeIndexes() {
+        return offsetIndex.isLarge();
+    }
+
     /// The segment will not be written to any more.
     public void becomeInactive() throws IOException {
         appendTimeEntry();
@@ -696,6 +701,20 @@ public final class LogSegment {
     public @Nullable IndexEntry firstEntryBehind(int position) throws IOException {
         ensureIndexes();
         return entry(offsetIndex.firstEntryWithValueAbove(position));
+    }
+
+    /// An offset above those of all batches that begin before `position`, and not much above; -1 if the index knows
+    /// none.
+    public long offsetBehind(int position, ByteBuffer scratch) throws IOException {
+        var entry = firstEntryBehind(position - 1);
+        var header = headers(scratch);
+        // No checksum covers either, so each has to bear out the other.
+        return entry != null
+                        && entry.position() >= position
+                        && header.moveTo(entry.position(), size)
+                        && header.lastOffset() == entry.lastOffset()
+                ? header.baseOffset()
+                : -1;
     }
 
     /// What the offset index says of single batches. For one thread that goes through a segment forwards.

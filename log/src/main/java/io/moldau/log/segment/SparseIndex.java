@@ -12,12 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// Pairs of a key and an int, both rising, in a file of fixed-size entries: the offset index (relative offset to
 /// position, 8 bytes an entry) and the time index (timestamp to relative offset, 12 bytes).
 ///
-/// The entries of the segment being written stay in memory until [#write]; those that were in the file when it
-/// was opened are looked up there. One thread at a time changes an index (the log's append lock); any thread may
+/// New entries stay in memory until [#write], and the newest of them afterwards too; the others are looked up in
+/// the file. One thread at a time changes an index (the log's append lock); any thread may
 /// look up.
 final class SparseIndex {
 
     private static final int READ_BLOCK = 4096;
+
+    /// So many of the newest entries stay in memory when they are written, for readers near the end of the log.
+    private static final int KEPT = 128;
+
+    /// So many entries are read at once in a look-up: a little more than a fetch of 1 MiB passes by default.
+    private static final int NEARBY = 260;
 
     private final LogStorage storage;
     private final int keyBytes;
@@ -38,6 +44,9 @@ final class SparseIndex {
     private volatile boolean unforced = true;
     private long lastKey = -1;
     private int lastValue;
+
+    // The entry that the last look-up in the file found. Only a hint: readers race for it, and check it.
+    private int lastFound;
 
     private SparseIndex(LogStorage storage, Path path, int keyBytes) {
         this.storage = storage;
@@ -264,27 +273,45 @@ final class SparseIndex {
     }
 
     private int floorOnDisk(Entries current, int last, long key, int otherwise) throws IOException {
-        int low = 0;
-        int high = last;
-        int perBlock = READ_BLOCK / entryBytes;
-        while (high - low >= perBlock) {
-            int middle = (low + high) >>> 1;
-            if (keyAt(current, middle) <= key) {
-                low = middle;
-            } else {
-                high = middle - 1;
+        // Who reads a log in order finds the entry shortly behind the one before, by a single read.
+        int first = Math.min(lastFound, last);
+        int end = Math.min(first + NEARBY, last + 1);
+        var block = readEntries(first, end);
+        int found = floorIn(block, key);
+        if ((found < 0 && first > 0) || (first + found == end - 1 && end <= last)) {
+            first = 0;
+            end = last + 1;
+            while (end - first > NEARBY) {
+                int middle = (first + end) >>> 1;
+                if (keyAt(current, middle) <= key) {
+                    first = middle;
+                } else {
+                    end = middle;
+                }
             }
+            block = readEntries(first, end);
+            found = floorIn(block, key);
         }
-        var block = ByteBuffer.allocate((high - low + 1) * entryBytes);
-        openFile().read(block, (long) low * entryBytes);
-        int found = -1;
-        for (int i = 0; i <= high - low && (i + 1) * entryBytes <= block.position(); i++) {
-            if (readKey(block, i * entryBytes) > key) {
-                break;
-            }
-            found = i;
+        if (found < 0) {
+            return otherwise;
         }
-        return found < 0 ? otherwise : block.getInt(found * entryBytes + keyBytes);
+        lastFound = first + found;
+        return block.getInt(found * entryBytes + keyBytes);
+    }
+
+    private ByteBuffer readEntries(int first, int end) throws IOException {
+        var block = ByteBuffer.allocate((end - first) * entryBytes);
+        openFile().read(block, (long) first * entryBytes);
+        return block.flip();
+    }
+
+    /// The last of these entries whose key is at most `key`, -1 if there is none.
+    private int floorIn(ByteBuffer block, long key) {
+        int next = 0;
+        while ((next + 1) * entryBytes <= block.limit() && readKey(block, next * entryBytes) <= key) {
+            next++;
+        }
+        return next - 1;
     }
 
     private long keyAt(Entries current, int index) throws IOException {
@@ -335,11 +362,31 @@ final class SparseIndex {
         target.write(buffer.flip(), expected);
         written = n;
         unforced = true;
+        if (isLarge()) {
+            keepNewest();
+        }
     }
 
-    /// How many entries the file lacks.
-    int unwritten() {
-        return count - written;
+    /// Whether [#write] would give memory back.
+    boolean isLarge() {
+        return inMemory() > 2 * KEPT;
+    }
+
+    /// How many entries are on the heap.
+    int inMemory() {
+        return count - entries.onDisk;
+    }
+
+    private void keepNewest() {
+        var old = entries;
+        int used = inMemory();
+        // A reader that still has the old arrays may see a later count, and must find them sorted up to there.
+        Arrays.fill(old.keys, used, old.keys.length, lastKey);
+        Arrays.fill(old.values, used, old.values.length, lastValue);
+        entries = new Entries(
+                count - KEPT,
+                Arrays.copyOfRange(old.keys, used - KEPT, used),
+                Arrays.copyOfRange(old.values, used - KEPT, used));
     }
 
     /// Leaves the entries to the file; for a segment that will not grow any more. [#write] came first.

@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionIndex {
 
     private static final int ENTRY_BYTES = 34;
+    private static final Comparator<Entry> BY_MARKER = Comparator.comparingLong(Entry::lastOffset);
 
     private final LogStorage storage;
     private volatile Path path;
@@ -27,6 +31,9 @@ public final class TransactionIndex {
     private volatile boolean unforced = true;
     // Null until loaded; replaced, never changed.
     private volatile @Nullable List<Entry> entries;
+
+    // What appends fill. A published list is a view of its beginning, so that an append copies nothing as a rule.
+    private Entry[] appended = {};
 
     /// @param lastStableOffset of the log once this transaction counts as ended
     public record Entry(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {
@@ -64,13 +71,30 @@ public final class TransactionIndex {
         return z ^ (z >>> 31);
     }
 
+    /// In the order of their markers. The list never changes.
     public List<Entry> entries() throws IOException {
+        var loaded = entries;
+        return loaded != null ? loaded : loadOnce();
+    }
+
+    /// Else a reader could put what it has loaded in the place of a list that was appended to meanwhile.
+    private synchronized List<Entry> loadOnce() throws IOException {
         var loaded = entries;
         if (loaded == null) {
             loaded = load();
             entries = loaded;
         }
         return loaded;
+    }
+
+    /// Those whose marker is at or behind `offset`.
+    public List<Entry> entriesFrom(long offset) throws IOException {
+        var all = entries();
+        if (all.isEmpty()) {
+            return all;
+        }
+        int at = Collections.binarySearch(all, new Entry(0, 0, offset, 0), BY_MARKER);
+        return all.subList(at >= 0 ? at : -at - 1, all.size());
     }
 
     /// Whether the file says what it said when it was read, or what was written to it since. What is served comes from
@@ -138,9 +162,13 @@ public final class TransactionIndex {
                 .putLong(entry.lastStableOffset());
         openFile().write(buffer.flip(), (long) before.size() * ENTRY_BYTES);
         unforced = true;
-        var after = new ArrayList<>(before);
-        after.add(entry);
-        entries = List.copyOf(after);
+        int count = before.size();
+        // A place that is taken was cut off since, and readers may still see it.
+        if (count >= appended.length || appended[count] != null) {
+            appended = before.toArray(new Entry[2 * count + 1]);
+        }
+        appended[count] = entry;
+        entries = Collections.unmodifiableList(Arrays.asList(appended).subList(0, count + 1));
     }
 
     /// Keeps the transactions whose marker lies below `offset`.

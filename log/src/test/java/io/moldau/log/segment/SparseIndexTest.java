@@ -29,9 +29,13 @@ class SparseIndexTest {
         var naive = new TreeMap<Long, Integer>();
         long key = times ? 1_700_000_000_000L : 0;
         int value = 0;
+        int choices = random.nextBoolean() ? 60 : 1500;
         for (int step = 0; step < 3000; step++) {
-            switch (random.nextInt(60)) {
-                case 0 -> tested.write();
+            switch (random.nextInt(choices)) {
+                case 0, 4, 5 -> {
+                    tested.write();
+                    assertThat(tested.inMemory()).isLessThanOrEqualTo(256);
+                }
                 case 1 -> {
                     tested.write();
                     tested.releaseMemory();

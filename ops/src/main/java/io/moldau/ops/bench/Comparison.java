@@ -72,6 +72,7 @@ public final class Comparison {
         try {
             boolean deleted = false;
             for (Stage stage : stages) {
+                stage.endCell();
                 deleted |= stage.deleteTopics();
             }
             if (deleted) {

@@ -6,6 +6,7 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
 import io.moldau.wire.protocol.ByteBufferWritable;
 import io.moldau.wire.protocol.Message;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,7 +40,7 @@ public final class RawClient implements AutoCloseable {
         socket.connect(address, CONNECT_TIMEOUT_MS);
         socket.setSoTimeout(ANSWER_TIMEOUT_MS);
         socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         out = socket.getOutputStream();
     }
 
@@ -49,6 +50,12 @@ public final class RawClient implements AutoCloseable {
     }
 
     public <R extends Message> R call(ApiKey api, short version, Message request, Class<R> answer) throws IOException {
+        send(api, version, request);
+        return receive(api, version, answer);
+    }
+
+    /// The first half of a call, for who has other connections to see to before the answer comes.
+    public void send(ApiKey api, short version, Message request) throws IOException {
         var header = new RequestHeaderData()
                 .setRequestApiKey(api.id())
                 .setRequestApiVersion(version)
@@ -62,7 +69,10 @@ public final class RawClient implements AutoCloseable {
                 .putInt(frame.size())
                 .put(frame.toByteArray())
                 .array());
+    }
 
+    /// The answer to what was sent last.
+    public <R extends Message> R receive(ApiKey api, short version, Class<R> answer) throws IOException {
         int size = in.readInt();
         if (size < 0 || size > LARGEST_ANSWER_BYTES) {
             throw new IOException("The answer to " + api + " claims to have " + size + " bytes.");

@@ -2,10 +2,13 @@ package io.moldau.broker.api.data;
 
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.RecordParts;
+import io.moldau.log.storage.ScratchBuffers;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.EOFException;
+import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -19,32 +22,22 @@ final class FileReads {
     /// So much of one response is read into memory.
     private static final int LOADED_BYTES = 256 * 1024;
 
-    /// The operating system reads ahead at least this much around a byte that is touched.
-    private static final int TOUCH_BYTES = 64 * 1024;
+    /// The system's null device.
+    private static final File NOWHERE = ProcessBuilder.Redirect.DISCARD.file();
 
     private final MemorySource memory;
+    private final ScratchBuffers oneByte = new ScratchBuffers(1);
 
     FileReads(MemorySource memory) {
         this.memory = memory;
     }
 
-    /// The same records: in memory if they are few, else still in the file, but in the page cache now. Takes over
-    /// the reference.
+    /// The same records: in memory if they are few, else still in the file. Takes over the reference.
     ///
     /// @param loaded bytes of the same response that are in memory already
-    RecordBytes ready(RecordBytes records, long loaded) throws IOException {
-        if (!(records instanceof FileRecords file) || file.sizeInBytes() == 0) {
-            return records;
-        }
-        if (file.sizeInBytes() > LOAD_BYTES || loaded + file.sizeInBytes() > LOADED_BYTES) {
-            touch(file);
-            return file;
-        }
-        try {
-            return load(file);
-        } finally {
-            file.release();
-        }
+    RecordBytes inMemoryIfFew(RecordBytes records, long loaded) throws IOException {
+        int size = records.sizeInBytes();
+        return size == 0 || size > LOAD_BYTES || loaded + size > LOADED_BYTES ? records : inMemory(records);
     }
 
     /// The same records in memory, however many. Takes over the reference.
@@ -77,11 +70,24 @@ final class FileReads {
         }
     }
 
-    private static void touch(FileRecords file) throws IOException {
-        ByteBuffer one = ByteBuffer.allocateDirect(1);
-        for (long at = file.position(); at < file.position() + file.sizeInBytes(); at += TOUCH_BYTES) {
-            file.channel().read(one.clear(), at);
+    /// Brings all of the region into the page cache, without copying it. To read a byte here and there would not do:
+    /// Linux takes that for random access, and loads just those pages.
+    static void prefetch(FileRecords file) throws IOException {
+        try (var nowhere = new FileOutputStream(NOWHERE)) {
+            long end = file.position() + file.sizeInBytes();
+            for (long at = file.position(); at < end; ) {
+                long sent = file.channel().transferTo(at, end - at, nowhere.getChannel());
+                if (sent <= 0) {
+                    throw new EOFException("a segment ends " + (end - at) + " bytes before its records do");
+                }
+                at += sent;
+            }
         }
+    }
+
+    /// Reads the region's last byte. How long that takes tells whether the region is in the page cache.
+    void probe(FileRecords file) throws IOException {
+        file.channel().read(oneByte.get().clear(), file.position() + file.sizeInBytes() - 1);
     }
 
     /// Gives records back that are not sent after all.

@@ -19,6 +19,7 @@ import io.moldau.wire.message.FetchResponseData.FetchableTopicResponse;
 import io.moldau.wire.message.FetchResponseData.LeaderIdAndEpoch;
 import io.moldau.wire.message.FetchResponseData.NodeEndpoint;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
+import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -356,7 +357,10 @@ final class PendingFetch implements Runnable {
             return read;
         }
         try {
-            RecordBytes ready = services.files().ready(data.records(), before);
+            RecordBytes ready = services.files().inMemoryIfFew(data.records(), before);
+            if (ready instanceof FileRecords region && region.sizeInBytes() > 0) {
+                prepareToSend(region);
+            }
             context.coldReads().measured(ready.sizeInBytes(), services.time().nanoseconds() - startNanos);
             return new PartitionRead.Data(
                     data.highWatermark(),
@@ -367,6 +371,22 @@ final class PendingFetch implements Runnable {
                     data.aborted());
         } catch (IOException e) {
             return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, partition.leaderId(), partition.leaderEpoch());
+        }
+    }
+
+    /// The event loop sends the region, and must not wait for the disk then. Releases it if that fails.
+    private void prepareToSend(FileRecords region) throws IOException {
+        try {
+            if (context.inExecutor()) {
+                long startNanos = services.time().nanoseconds();
+                services.files().probe(region);
+                context.coldReads().probed(services.time().nanoseconds() - startNanos);
+            } else {
+                FileReads.prefetch(region);
+            }
+        } catch (IOException e) {
+            region.release();
+            throw e;
         }
     }
 

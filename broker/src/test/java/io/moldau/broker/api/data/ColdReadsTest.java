@@ -1,9 +1,19 @@
 package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.moldau.broker.request.ColdReadCredit;
+import io.moldau.wire.protocol.FileRecords;
+import java.io.EOFException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 class ColdReadsTest {
 
@@ -30,6 +40,48 @@ class ColdReadsTest {
             credit.measured(100, 30_000);
         }
         assertThat(credit.spend()).isTrue();
+    }
+
+    @Test
+    void oneByteThatCameFromTheDiskTakesTheCredit() {
+        var credit = new ColdReadCredit();
+        for (int i = 0; i < 4; i++) {
+            credit.measured(MIB, 100_000);
+        }
+        credit.probed(2_000);
+        assertThat(credit.spend()).isTrue();
+        credit.probed(90_000);
+        assertThat(credit.spend()).isFalse();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPrefetchLoadsEveryPageOfItsRegion(@TempDir Path folder) throws Exception {
+        Path file = Files.write(folder.resolve("segment"), new byte[(int) (8 * MIB)]);
+        try (var channel = FileChannel.open(file)) {
+            channel.force(false);
+            new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0")
+                    .start()
+                    .waitFor();
+            var pages = channel.map(FileChannel.MapMode.READ_ONLY, 4 * MIB, MIB);
+            assumeFalse(pages.isLoaded(), "this file system keeps its files in memory");
+
+            FileReads.prefetch(new Region(channel, 4 * MIB, (int) MIB));
+
+            assertThat(pages.isLoaded()).isTrue();
+            assertThatThrownBy(() -> FileReads.prefetch(new Region(channel, 8 * MIB - 1, 2)))
+                    .isInstanceOf(EOFException.class);
+        }
+    }
+
+    private record Region(FileChannel channel, long position, int sizeInBytes) implements FileRecords {
+        @Override
+        public Region retain() {
+            return this;
+        }
+
+        @Override
+        public void release() {}
     }
 
     @Test

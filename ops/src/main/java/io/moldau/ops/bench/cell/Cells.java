@@ -76,6 +76,20 @@ public final class Cells {
                         "1,000 connections, single records of 1 KiB, 2,000 requests/s",
                         ProduceLoad.of("p9", KIBIBYTE).connections(1_000, 1).requestsPerSecond(2_000),
                         20_000),
+                produce(
+                        "P10",
+                        "single records of 10 KiB at 20 MB/s, acks=all",
+                        ProduceLoad.of("p10", Batches.of(1, 10 << 10)).acksAll().megabytesPerSecond(20),
+                        10_000),
+                new CrowdedCell(
+                        produce(
+                                "P11",
+                                "as P9, but by 200 connections beside 1,000 idle ones",
+                                ProduceLoad.of("p9", KIBIBYTE)
+                                        .connections(200, 1)
+                                        .requestsPerSecond(2_000),
+                                20_000),
+                        1_000),
                 compressed("Z1", Compression.LZ4, 15, 5_000),
                 compressed("Z2", Compression.ZSTD, 10, 4_000),
                 compressed("Z3", Compression.GZIP, 5, 3_000),
@@ -91,8 +105,11 @@ public final class Cells {
     private static List<Cell> reading() {
         var one = Filling.by(ProduceLoad.of("f1", OF_16_KIB));
         var hundred = Filling.by(ProduceLoad.of("f2", OF_16_KIB).partitions(100, 20));
+        var large =
+                new DrainCell("F1", "read one partition, answers of 1 MiB", Via.PLAIN, one, 600, FetchLoad.of("f1"), 4);
         return List.of(
-                new DrainCell("F1", "read one partition, answers of 1 MiB", Via.PLAIN, one, 600, FetchLoad.of("f1"), 4),
+                large,
+                new ColdDrainCell("F1c", "read as F1, from the disk", large),
                 new DrainCell("F2", "read 100 partitions", Via.PLAIN, hundred, 600, FetchLoad.of("f2"), 4),
                 new DrainCell(
                         "F4",
@@ -115,6 +132,7 @@ public final class Cells {
         var single = ProduceLoad.of("l1", KIBIBYTE).connections(1, 1_000).requestsPerSecond(500);
         var beside = ProduceLoad.of("l2", OF_16_KIB).partitions(4, 1).megabytesPerSecond(20);
         return List.of(
+                new RebalanceCell("G2", "rebalances of a classic group of 200 members", 200),
                 new LatencyCell("L1", "500 single records of 1 KiB a second to a consumer", single, Optional.empty()),
                 new LatencyCell("L2", "as L1, beside 20 MB/s", single, Optional.of(beside)),
                 new IdleCell("I1", "a node at rest, after the cells before"),
@@ -140,7 +158,8 @@ public final class Cells {
                                 .connections(3, 5)
                                 .acksAll()
                                 .megabytesPerSecond(10),
-                        15_000));
+                        15_000),
+                new FailoverCell("C4", "three nodes: a leader stops, a leader dies, the controller dies"));
     }
 
     private static Cell produce(String name, String what, ProduceLoad load, long warmUp) {

@@ -1,43 +1,24 @@
 package io.moldau.ops.bench.cell;
 
-import io.moldau.ops.bench.load.Question;
 import io.moldau.ops.bench.node.Stage;
 import io.moldau.ops.bench.node.Target;
 import io.moldau.ops.bench.node.Usage;
-import io.moldau.wire.message.ApiVersionsRequestData;
-import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// Many connections that asked for the versions once and then say nothing.
 record ConnectionsCell(String name, String description, int count) implements Cell {
 
-    private static final short API_VERSIONS = 0;
     private static final Duration SETTLE = Duration.ofSeconds(2);
 
     @Override
     public Findings measure(Stage stage) throws IOException, InterruptedException {
         Target target = stage.shared();
         Optional<Usage> before = target.node().usage();
-        List<Question> open = new ArrayList<>();
-        try {
-            var opened = Metered.of(target.node(), () -> {
-                for (int i = 0; i < count; i++) {
-                    stage.clock().checkStopped();
-                    var question = Question.open(
-                            target.node().address(),
-                            stage.clock(),
-                            ApiKey.API_VERSIONS,
-                            API_VERSIONS,
-                            new ApiVersionsRequestData());
-                    open.add(question);
-                    question.askNanos();
-                }
-                return open.size();
-            });
+        try (var connections = new IdleConnections()) {
+            var opened = Metered.of(
+                    target.node(), () -> connections.open(target.node().address(), stage.clock(), count));
             stage.clock().pause(SETTLE);
             var idle = Metered.of(target.node(), () -> {
                 stage.clock().pause(stage.time());
@@ -53,8 +34,6 @@ record ConnectionsCell(String name, String description, int count) implements Ce
                     Measure.less("processor time while idle", "cpu-ms/s"),
                     idle.usage(),
                     it -> it.cpuSeconds() * 1e3 / idle.result());
-        } finally {
-            open.forEach(Question::close);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.moldau.ops.bench.cell;
 
 import io.moldau.ops.bench.load.Asker;
 import io.moldau.ops.bench.load.Clock;
-import io.moldau.ops.bench.load.Topic;
 import io.moldau.ops.bench.node.BenchNode;
 import io.moldau.ops.bench.node.NodePlan;
 import io.moldau.ops.bench.node.Stage;
@@ -12,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// Kills a node with many partitions, each with a record in it, and starts it again.
 record CrashCell(String name, String description, int topics, int partitions) implements Cell {
@@ -25,35 +24,34 @@ record CrashCell(String name, String description, int topics, int partitions) im
 
     @Override
     public Findings measure(Stage stage) throws IOException, InterruptedException {
-        int count = (int) stage.scaled(topics);
-        var plan = NodePlan.single(stage.newFolder(), stage.ports().pair());
-        BenchNode node = stage.start(plan);
-        try {
-            stage.firstProduce(node, "first", 1);
-            fill(stage.clock(), new Asker(node.address()), count);
-            awaitQuiet(stage.clock(), node);
-            var findings = new Findings()
-                    .put(Measure.less("resident memory before", "MB"), node.usage(), it -> it.residentBytes() / 1e6);
-            node.close();
-            node = stage.start(plan);
-            stage.firstProduce(node, PREFIX + "0", partitions);
-            return findings.put(
-                            Measure.less("to the first produce", "s"),
-                            stage.clock().secondsSince(node.startedNanos()))
-                    .put(Measure.less("to the first produce", "cpu-s"), node.usage(), Usage::cpuSeconds);
-        } finally {
-            stage.discard(node);
-        }
+        List<String> names = LongStream.range(0, stage.scaled(topics))
+                .mapToObj(i -> PREFIX + i)
+                .toList();
+        Optional<BenchNode> left = stage.leftRunning();
+        BenchNode node = left.isPresent() ? left.get() : startWith(stage, names);
+        names.forEach(topic -> stage.firstProduce(node, topic, partitions));
+        awaitQuiet(stage.clock(), node);
+        var findings = new Findings()
+                .put(Measure.less("resident memory before", "MB"), node.usage(), it -> it.residentBytes() / 1e6);
+
+        BenchNode again = stage.restart(node);
+        stage.firstProduce(again, names.getFirst(), partitions);
+        findings.put(Measure.less("to the first produce", "s"), stage.clock().secondsSince(again.startedNanos()))
+                .put(Measure.less("to the first produce", "cpu-s"), again.usage(), Usage::cpuSeconds);
+        // The other broker is measured next.
+        awaitQuiet(stage.clock(), again);
+        return findings.put(Measure.less("until it is at rest", "cpu-s"), again.usage(), Usage::cpuSeconds);
     }
 
-    private void fill(Clock clock, Asker asker, int count) throws IOException {
-        List<String> names = IntStream.range(0, count).mapToObj(i -> PREFIX + i).toList();
-        for (int from = 0; from < count; from += AT_ONCE) {
-            asker.create(names.subList(from, Math.min(count, from + AT_ONCE)), partitions, 1, Map.of());
+    private BenchNode startWith(Stage stage, List<String> names) throws IOException, InterruptedException {
+        BenchNode node =
+                stage.start(NodePlan.single(stage.newFolder(), stage.ports().pair()));
+        stage.firstProduce(node, "first", 1);
+        var asker = new Asker(node.address());
+        for (int from = 0; from < names.size(); from += AT_ONCE) {
+            asker.create(names.subList(from, Math.min(names.size(), from + AT_ONCE)), partitions, 1, Map.of());
         }
-        for (String name : names) {
-            Topic unused = asker.ready(clock, name, partitions, 1, Map.of());
-        }
+        return node;
     }
 
     /// Work that the node put off would be lost in the crash.

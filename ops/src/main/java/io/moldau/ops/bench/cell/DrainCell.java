@@ -38,6 +38,12 @@ public record DrainCell(
     @Override
     public Findings measure(Stage stage) throws IOException, InterruptedException {
         Target target = via.target(stage);
+        Drain drain = prepare(stage, target);
+        return findings(Metered.of(target.node(), () -> read(drain, load, times)));
+    }
+
+    /// Fills the topic and warms the node up, where that is still to be done.
+    Drain prepare(Stage stage, Target target) throws IOException, InterruptedException {
         if (target.asker().find(load.topic()).isEmpty()) {
             filling.fill(target, stage.clock(), stage.scaled(megabytes * 1_000_000));
         }
@@ -45,7 +51,7 @@ public record DrainCell(
         if (target.node().isFirst("read " + load)) {
             read(drain, load, WARM_UP_TIMES);
         }
-        return findings(Metered.of(target.node(), () -> read(drain, load, times)));
+        return drain;
     }
 
     static Findings findings(Metered<Read> metered) {

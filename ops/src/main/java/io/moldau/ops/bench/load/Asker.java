@@ -9,6 +9,8 @@ import io.moldau.wire.message.CreateTopicsResponseData;
 import io.moldau.wire.message.CreateTopicsResponseData.CreatableTopicResult;
 import io.moldau.wire.message.DeleteTopicsRequestData;
 import io.moldau.wire.message.DeleteTopicsResponseData;
+import io.moldau.wire.message.DescribeQuorumRequestData;
+import io.moldau.wire.message.DescribeQuorumResponseData;
 import io.moldau.wire.message.InitProducerIdRequestData;
 import io.moldau.wire.message.InitProducerIdResponseData;
 import io.moldau.wire.message.ListOffsetsRequestData;
@@ -41,6 +43,7 @@ public final class Asker {
     private static final short DELETE_TOPICS = 3;
     private static final short LIST_OFFSETS = 1;
     private static final short INIT_PRODUCER_ID = 1;
+    private static final short DESCRIBE_QUORUM = 0;
     private static final int TIMEOUT_MS = 60_000;
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -149,11 +152,31 @@ public final class Asker {
                 .toList();
     }
 
-    /// How many brokers serve.
+    /// Whether so many brokers serve, and every partition has a leader and all its replicas in sync.
     ///
     /// @throws BenchFailure if the node does not answer
-    public int countBrokers() {
-        return everything().brokers().size();
+    public boolean isWhole(int brokers) {
+        var all = everything();
+        return all.brokers().size() == brokers
+                && all.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(it -> it.leaderId() >= 0
+                                && it.isrNodes().size() == it.replicaNodes().size());
+    }
+
+    /// The id of the node that leads the quorum.
+    public int activeController() throws IOException {
+        var topic = new DescribeQuorumRequestData.TopicData()
+                .setTopicName("__cluster_metadata")
+                .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData()));
+        var request = new DescribeQuorumRequestData().setTopics(List.of(topic));
+        return call(ApiKey.DESCRIBE_QUORUM, DESCRIBE_QUORUM, request, DescribeQuorumResponseData.class)
+                .topics()
+                .stream()
+                .map(it -> it.partitions().getFirst().leaderId())
+                .filter(id -> id >= 0)
+                .findFirst()
+                .orElseThrow(() -> new BenchFailure("the quorum has no leader"));
     }
 
     private MetadataResponseData everything() {
@@ -185,13 +208,13 @@ public final class Asker {
         return found.getFirst();
     }
 
-    /// Sends one small record to each partition.
+    /// Sends one small record to each partition, with acks=all.
     ///
     /// @return whether all were accepted
     public static boolean accepts(Topic topic, Clock clock) throws IOException {
         for (var entry : topic.byLeader().entrySet()) {
             var request = ProduceFrame.data(
-                    topic.name(), entry.getValue(), Batches.of(1, 16).encode(clock.milliseconds()), (short) 1, null);
+                    topic.name(), entry.getValue(), Batches.of(1, 16).encode(clock.milliseconds()), (short) -1, null);
             var answer = call(entry.getKey(), ApiKey.PRODUCE, ProduceFrame.VERSION, request, ProduceResponseData.class);
             boolean refused = answer.responses().stream()
                     .flatMap(it -> it.partitionResponses().stream())

@@ -99,7 +99,7 @@ public final class BenchNode implements AutoCloseable {
         return meter.read();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
@@ -115,6 +115,11 @@ public final class BenchNode implements AutoCloseable {
         List<ProcessHandle> all = all();
         all.forEach(ProcessHandle::destroy);
         await(all);
+    }
+
+    /// The same, without waiting for its end.
+    public void askToStop() {
+        all().forEach(ProcessHandle::destroy);
     }
 
     /// At once and without a chance to write anything.

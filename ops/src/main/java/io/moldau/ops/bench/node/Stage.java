@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the nodes of one subject run: one that most cells share, and others for cells that start and stop theirs.
@@ -29,6 +31,7 @@ public final class Stage implements AutoCloseable {
 
     private static final String FIRST_TOPIC = "first";
     private static final int MANY_PARTITIONS = 10;
+    private static final int MEMBERS = 3;
 
     private final Subject subject;
     private final Path folder;
@@ -36,6 +39,7 @@ public final class Stage implements AutoCloseable {
     private final Clock clock;
     private final Effort effort;
     private final List<BenchNode> nodes = new CopyOnWriteArrayList<>();
+    private final List<BenchNode> members = new ArrayList<>();
     private @Nullable BenchNode plain;
     private @Nullable BenchNode encrypted;
     private @Nullable Certificate certificate;
@@ -105,6 +109,54 @@ public final class Stage implements AutoCloseable {
         InetSocketAddress listener = node.plan().tlsAddress();
         var sockets = own.sockets();
         return new Target(node, new Asker(node.address()), _ -> TlsWire.dial(sockets, listener));
+    }
+
+    /// Three nodes that are a cluster, each a controller too, in the order of their ids. They stay from round to round;
+    /// one that was ended is started again.
+    public List<BenchNode> cluster() throws IOException, InterruptedException {
+        if (members.isEmpty()) {
+            var all = Stream.generate(ports::pair).limit(MEMBERS).toList();
+            for (int id = 1; id <= MEMBERS; id++) {
+                members.add(start(NodePlan.member(newFolder(), id, all)));
+            }
+        }
+        for (int i = 0; i < MEMBERS; i++) {
+            if (!members.get(i).isAlive()) {
+                members.set(i, restart(members.get(i)));
+            }
+        }
+        for (BenchNode member : members) {
+            firstProduce(member, FIRST_TOPIC, 1);
+            var asker = new Asker(member.address());
+            clock.await("three brokers in sync", Clock.LONG, () -> asker.isWhole(MEMBERS));
+        }
+        return List.copyOf(members);
+    }
+
+    /// A node that the cell has left running in its round before.
+    public Optional<BenchNode> leftRunning() {
+        return ofCell().findFirst();
+    }
+
+    private Stream<BenchNode> ofCell() {
+        return nodes.stream().filter(node -> node != plain && node != encrypted);
+    }
+
+    /// Discards all nodes but the shared ones.
+    public void endCell() throws IOException {
+        members.clear();
+        List<BenchNode> left = ofCell().toList();
+        left.forEach(BenchNode::kill);
+        for (BenchNode node : left) {
+            discard(node);
+        }
+    }
+
+    /// Kills a node if it still runs, starts it again on its data, and waits for nothing.
+    public BenchNode restart(BenchNode node) throws IOException, InterruptedException {
+        node.close();
+        nodes.remove(node);
+        return start(node.plan());
     }
 
     /// A node that has ended took a cell with it; the others get a new one.

@@ -22,7 +22,7 @@ final class UsageMeter {
     private static final Path PROC = Path.of("/proc");
 
     private final ProcessHandle first;
-    private final Map<String, Long> compilerTicks = new HashMap<>();
+    private final Map<String, Long> compilerNanos = new HashMap<>();
     private final Map<String, Long> switches = new HashMap<>();
 
     /// @param first the process that was started; all that it started belong to it
@@ -39,26 +39,22 @@ final class UsageMeter {
                 .map(ProcessHandle::pid)
                 .toList();
         int threads = 0;
-        long ticks = 0;
+        double seconds = 0;
         long resident = 0;
         for (long pid : alive) {
             Path folder = PROC.resolve(Long.toString(pid));
             Optional<ProcStat> process = text(folder.resolve("stat")).map(ProcStat::parse);
             if (process.isPresent()) {
                 // Of those that have ended their parents tell.
-                ticks += process.get().ownTicks() + process.get().childTicks();
+                seconds += process.get().childTicks() / ProcStat.TICKS_PER_SECOND
+                        + ProcessClock.cpuSeconds(pid).orElse(process.get().ownTicks() / ProcStat.TICKS_PER_SECOND);
                 resident += text(folder.resolve("status"))
                         .map(ProcStat::residentBytes)
                         .orElse(0L);
                 threads += readThreads(folder.resolve("task"));
             }
         }
-        return Optional.of(new Usage(
-                ticks / ProcStat.TICKS_PER_SECOND,
-                sum(compilerTicks) / ProcStat.TICKS_PER_SECOND,
-                sum(switches),
-                resident,
-                threads));
+        return Optional.of(new Usage(seconds, sum(compilerNanos) / 1e9, sum(switches), resident, threads));
     }
 
     private static long sum(Map<String, Long> byThread) {
@@ -73,13 +69,21 @@ final class UsageMeter {
                 text(thread.resolve("stat"))
                         .map(ProcStat::parse)
                         .filter(ProcStat::compiles)
-                        .ifPresent(it -> compilerTicks.put(thread.toString(), it.ownTicks()));
+                        .ifPresent(it -> compilerNanos.put(thread.toString(), cpuNanos(thread, it)));
                 text(thread.resolve("status")).ifPresent(it -> switches.put(thread.toString(), ProcStat.switches(it)));
             }
         } catch (IOException e) {
             LOG.debug("a process ended meanwhile tasks={}", tasks, e);
         }
         return count;
+    }
+
+    /// By the scheduler's own count, where the kernel keeps one.
+    private static long cpuNanos(Path thread, ProcStat stat) {
+        return text(thread.resolve("schedstat"))
+                .map(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
+                .filter(nanos -> nanos > 0)
+                .orElse(Math.round(stat.ownTicks() * 1e9 / ProcStat.TICKS_PER_SECOND));
     }
 
     private static Optional<String> text(Path file) {
