@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Draws what `moldau bench compare --out result.json` found, one chart for each kind of measure.
 
-usage: charts.py result.json [FOLDER]
+usage: charts.py result.json...
 
-Writes cpu.svg, throughput.svg, latency.svg and start.svg into FOLDER (default: here), and leaves out those that have no
+Writes cpu.svg, throughput.svg, latency.svg and start.svg into the current folder, and leaves out those that have no
 figures. Bars of one cell share a scale, the longer one being the worse (or, for throughput, the better) of the two.
 """
 import html
@@ -13,7 +13,7 @@ import sys
 
 # Which measure of a cell a chart takes: the first whose unit or name begins so.
 CHARTS = {
-    "cpu": ("Processor time of the broker", "less is better", lambda m: m["unit"].startswith("cpu-")),
+    "cpu": ("Processor time of the broker", "less is better", lambda m: m["name"] == "processor time"),
     "throughput": ("Throughput", "more is better", lambda m: m["unit"] == "MB/s" and m["better"] == "more"),
     "latency": ("Latency, 99th percentile", "less is better", lambda m: m["name"].endswith("p99")),
     "start": ("Time to the first produce", "less is better", lambda m: m["unit"] == "s" and "first produce" in m["name"]),
@@ -90,18 +90,23 @@ def chart(result, title, better, found):
     return "\n".join(out + ["</svg>", ""])
 
 
+def load(files):
+    """The cells of several runs as one result. Of a cell that was run twice the later file counts."""
+    results = [json.loads(pathlib.Path(file).read_text(encoding="utf-8")) for file in files]
+    if any("peer" not in result["names"] for result in results):
+        sys.exit("Moldau was measured alone; run the comparison with --peer.")
+    cells = {cell["name"]: cell for result in results for cell in result["cells"] if cell["measures"]}
+    return {**results[0], "cells": list(cells.values())}
+
+
 def main():
-    if len(sys.argv) not in (2, 3):
+    if len(sys.argv) < 2:
         sys.exit(__doc__)
-    result = json.loads(pathlib.Path(sys.argv[1]).read_text(encoding="utf-8"))
-    if "peer" not in result["names"]:
-        sys.exit("charts.py: Moldau was measured alone; run the comparison with --peer.")
-    folder = pathlib.Path(sys.argv[2] if len(sys.argv) == 3 else ".")
-    folder.mkdir(parents=True, exist_ok=True)
+    result = load(sys.argv[1:])
     for name, (title, better, wanted) in CHARTS.items():
         found = list(rows(result["cells"], wanted))
         if found:
-            file = folder / f"{name}.svg"
+            file = pathlib.Path(f"{name}.svg")
             file.write_text(chart(result, title, better, found), encoding="utf-8")
             print(file)
 

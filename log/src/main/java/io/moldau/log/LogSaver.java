@@ -43,10 +43,11 @@ final class LogSaver {
     /// Whether `flush.ms` has passed since the last flush, with something to flush.
     boolean isDue(long nowMs) {
         long flushMs = settings.config().flushMs();
+        if (flushMs == Long.MAX_VALUE) {
+            return false;
+        }
         var view = content.state().view();
-        return flushMs != Long.MAX_VALUE
-                && view.recoveryPoint() < view.logEndOffset()
-                && nowMs - flush.forcedUpToMs() >= flushMs;
+        return view.recoveryPoint() < view.logEndOffset() && nowMs - flush.forcedUpToMs() >= flushMs;
     }
 
     /// Makes everything that is in the log now durable, and moves the recovery point.

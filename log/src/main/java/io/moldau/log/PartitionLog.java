@@ -353,6 +353,19 @@ public final class PartitionLog {
         return producers.count();
     }
 
+    /// False if the log remembers nothing of the producer. Opens no file to find that out.
+    public boolean mayKnowProducer(long producerId) {
+        content.lock();
+        try {
+            var state = content.state();
+            return state.open()
+                    ? producers.states().epochOf(producerId) >= 0
+                    : state.view().logEndOffset() > 0;
+        } finally {
+            content.unlock();
+        }
+    }
+
     /// How many transactions are open in it.
     public int openTransactions() {
         return producers.openTransactions();

@@ -23,6 +23,9 @@ public final class MetadataCache implements MetadataPublisher {
     private final Queue<Wait> waits = new ConcurrentLinkedQueue<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
+    /// The newest image that all publishers have acted on.
+    private volatile MetadataImage published = MetadataImage.EMPTY;
+
     public MetadataCache(Timer timer) {
         this.timer = timer;
     }
@@ -31,12 +34,12 @@ public final class MetadataCache implements MetadataPublisher {
         return image;
     }
 
-    /// Calls back once, with the first image that fits or, at the deadline, with whatever there is.
+    /// Calls back once, when an image that fits is in force or, at the deadline, with whatever there is.
     ///
     /// @param action runs on the caller's, the loader's or the timer's thread: it must not block
     public void whenImage(Predicate<MetadataImage> fits, long deadlineNanos, Consumer<MetadataImage> action) {
         MetadataImage now = image;
-        if (fits.test(now)) {
+        if (now == published && fits.test(now)) {
             action.accept(now);
             return;
         }
@@ -44,7 +47,8 @@ public final class MetadataCache implements MetadataPublisher {
         waits.add(wait);
         wait.expiry = timer.schedule(deadlineNanos, () -> complete(wait));
         // An image may have come between the first look and the entry in the queue.
-        if (fits.test(image)) {
+        now = image;
+        if (now == published && fits.test(now)) {
             complete(wait);
         }
     }
@@ -70,6 +74,7 @@ public final class MetadataCache implements MetadataPublisher {
 
             @Override
             public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+                published = newImage;
                 for (Wait wait : waits) {
                     if (wait.fits.test(newImage)) {
                         complete(wait);

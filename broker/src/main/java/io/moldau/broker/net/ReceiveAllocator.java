@@ -28,6 +28,10 @@ final class ReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     /// From now on reads continue this frame, until it is replaced. The caller keeps its reference.
     void continueInto(@Nullable ByteBuf frame) {
         unfinished = frame;
+        if (frame != null && frame.capacity() > MAX_BYTES) {
+            // The next frame is probably as large, and all that is read of it before its length is known gets copied.
+            nextBytes = INITIAL_BYTES;
+        }
     }
 
     @Override

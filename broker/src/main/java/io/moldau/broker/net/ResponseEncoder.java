@@ -37,7 +37,7 @@ final class ResponseEncoder implements Writable {
 
     /// From here on a file region is sent by the kernel; below, reading it first costs less CPU than a second
     /// system call.
-    private static final int SENDFILE_BYTES = 128 * 1024;
+    private static final int SENDFILE_BYTES = Integer.getInteger("sf", 128) * 1024;
 
     /// So much of a response may be read from files into memory; the rest goes by sendfile, however small the
     /// pieces.

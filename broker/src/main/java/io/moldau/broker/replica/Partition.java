@@ -56,6 +56,7 @@ public final class Partition {
     /// What all partitions of a node share.
     ///
     /// @param onStorageFailure told when the disk under a partition's log failed
+    /// @param withoutReplica producers that came before this node had the partition they wanted
     record Services(
             int localId,
             Time time,
@@ -63,7 +64,8 @@ public final class Partition {
             FaultHandler faults,
             Consumer<StorageException> onStorageFailure,
             Replication replication,
-            ReplicaMetrics metrics) {}
+            ReplicaMetrics metrics,
+            RefusedProducers withoutReplica) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
@@ -103,7 +105,6 @@ public final class Partition {
 
     private final WatermarkWaits lowWaits = new WatermarkWaits();
 
-    /// Owned by the mailbox.
     private final RefusedProducers refusedProducers = new RefusedProducers();
 
     /// Owned by the mailbox: steps of this follower that wait until what they wrote is durable.
@@ -361,6 +362,13 @@ public final class Partition {
 
     /// Inside the mailbox. A gap after refused records is refused as they were, see [RefusedProducers].
     private AppendOutcome append(ByteBuffer batches, AppendTerms terms) {
+        if (terms.origin().isClient()
+                && (refusedProducers.any() || services.withoutReplica().any())) {
+            Errors overtaken = overtakesFirstBatch(batches);
+            if (overtaken != Errors.NONE) {
+                return refusedBefore(overtaken);
+            }
+        }
         AppendOutcome outcome = appendIfAllowed(batches, terms);
         if (!(outcome instanceof AppendOutcome.Rejected refused)) {
             return outcome;
@@ -374,10 +382,9 @@ public final class Partition {
                 }
             }
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
-                Errors lately = refusedProducers.lately(
-                        producerId(batches), services.time().nanoseconds());
+                Errors lately = refusedLately(producerId(batches));
                 if (lately != Errors.NONE) {
-                    return rejected(lately, "records before these were refused: send them again first");
+                    return refusedBefore(lately);
                 }
             }
             default -> {}
@@ -385,8 +392,30 @@ public final class Partition {
         return outcome;
     }
 
+    /// Why records were refused that may belong before this batch, where it would be the producer's first in the log.
+    private Errors overtakesFirstBatch(ByteBuffer batches) {
+        long producerId = producerId(batches);
+        if (producerId == RecordBatch.NO_PRODUCER_ID
+                || batches.getInt(batches.position() + RecordBatch.BASE_SEQUENCE_OFFSET) <= 0
+                || !isLeader()) {
+            return Errors.NONE;
+        }
+        Errors lately = refusedLately(producerId);
+        return lately == Errors.NONE || log.mayKnowProducer(producerId) ? Errors.NONE : lately;
+    }
+
+    private Errors refusedLately(long producerId) {
+        long now = services.time().nanoseconds();
+        Errors here = refusedProducers.lately(producerId, now);
+        return here != Errors.NONE ? here : services.withoutReplica().lately(producerId, now);
+    }
+
+    private static AppendOutcome refusedBefore(Errors error) {
+        return rejected(error, "records before these were refused: send them again first");
+    }
+
     /// Of bytes that nobody has checked yet.
-    private static long producerId(ByteBuffer batches) {
+    static long producerId(ByteBuffer batches) {
         int first = batches.position();
         return batches.remaining() >= RecordBatch.HEADER_SIZE
                         && batches.get(first + RecordBatch.MAGIC_OFFSET) == RecordBatch.MAGIC_V2

@@ -14,6 +14,8 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +97,8 @@ public final class PartitionRegistry implements AutoCloseable {
         this.logs = logs;
         this.directoryIds = Map.copyOf(directoryIds);
         this.image = image;
-        this.services = new Partition.Services(localId, time, tails, faults, this::storageFailed, replication, metrics);
+        this.services = new Partition.Services(
+                localId, time, tails, faults, this::storageFailed, replication, metrics, new RefusedProducers());
         logs.onOffline(this::directoryFailed);
     }
 
@@ -144,6 +147,19 @@ public final class PartitionRegistry implements AutoCloseable {
                 throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no partition " + partition);
             }
         };
+    }
+
+    /// These records were refused because their partition is not here, which it may be in a moment: see
+    /// [RefusedProducers].
+    public void refusedWithoutReplica(ByteBuffer batches) {
+        long producerId = Partition.producerId(batches);
+        if (producerId != RecordBatch.NO_PRODUCER_ID) {
+            services.withoutReplica()
+                    .refused(
+                            producerId,
+                            Errors.NOT_LEADER_OR_FOLLOWER,
+                            services.time().nanoseconds());
+        }
     }
 
     /// The name of the topic with that id.

@@ -2,16 +2,19 @@ package io.moldau.broker.replica;
 
 import io.moldau.common.Errors;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
-/// Producers whose records one partition refused lately, for a reason that passes.
+/// Producers whose records were refused lately, for a reason that passes.
 ///
 /// A producer has several requests under way. When one is refused for the moment, and the next comes when the reason
 /// is gone, its sequence shows a gap: an error that librdkafka cannot recover from. So for a while that next one is
 /// refused alike, and the producer sends both again in order.
 ///
-/// Keeps the last [#MOST] producers. Owned by the partition's mailbox.
+/// Where the log has nothing of the producer yet, it cannot even see the gap. It would take the second request, and
+/// refuse the first one until the producer gives its records up.
+///
+/// Keeps the last [#MOST] producers. Thread-safe.
 final class RefusedProducers {
 
     /// Longer than producers wait before they send refused records again.
@@ -22,10 +25,12 @@ final class RefusedProducers {
 
     private record Refusal(Errors error, long nanos) {}
 
-    private final Map<Long, Refusal> refusals = new LinkedHashMap<>();
+    private final SequencedMap<Long, Refusal> refusals = new LinkedHashMap<>();
+    private volatile boolean any;
 
     /// Records of that producer are refused now.
-    void refused(long producerId, Errors error, long nowNanos) {
+    synchronized void refused(long producerId, Errors error, long nowNanos) {
+        any = true;
         refusals.remove(producerId); // the newest goes to the end
         refusals.put(producerId, new Refusal(error, nowNanos));
         var oldest = refusals.values().iterator();
@@ -38,8 +43,17 @@ final class RefusedProducers {
         }
     }
 
+    /// False if it is known that [#lately] would name nobody.
+    boolean any() {
+        return any;
+    }
+
     /// Why its records were refused last, [Errors#NONE] if they were not, or long ago.
-    Errors lately(long producerId, long nowNanos) {
+    synchronized Errors lately(long producerId, long nowNanos) {
+        if (any && nowNanos - refusals.lastEntry().getValue().nanos() >= KEPT_NANOS) {
+            refusals.clear();
+            any = false;
+        }
         Refusal last = refusals.get(producerId);
         return last != null && nowNanos - last.nanos() < KEPT_NANOS ? last.error() : Errors.NONE;
     }

@@ -19,12 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Looks ten times a second how much room there is where logs and metadata are, and which topics have more than
-/// their budget where there is little. Has a thread of its own, for others wait for the disk in their upkeep, and a
-/// fast producer fills a small volume in less than a second.
+/// Looks how much room there is where logs and metadata are, and which topics have more than their budget where there
+/// is little: ten times a second, or once while no disk could reach a mark in that time. Has a thread of its own, for
+/// others wait for the disk in their upkeep, and a fast producer fills a small volume in less than a second.
 public final class SpaceWatch implements AutoCloseable {
 
     private static final long INTERVAL_MS = 100;
+    private static final long CALM_INTERVAL_MS = 1_000;
+
+    /// More than a disk takes in the longer interval.
+    private static final long CALM_BYTES = 16L << 30;
 
     private final List<DirectorySpace> spaces;
     private final Supplier<Collection<PartitionLog>> logs;
@@ -58,26 +62,40 @@ public final class SpaceWatch implements AutoCloseable {
 
     /// Looks once, and from now on by itself.
     public void start() {
-        look();
-        thread.scheduleWithFixedDelay(this::lookGuarded, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        lookAgainAfter(look());
     }
 
-    private void lookGuarded() {
-        try {
-            look();
-        } catch (RuntimeException e) {
-            faults.handle("a look at the free space", e);
+    private synchronized void lookAgainAfter(long delayMs) {
+        if (!thread.isShutdown()) {
+            var _ = thread.schedule(this::lookGuarded, delayMs, TimeUnit.MILLISECONDS);
         }
     }
 
+    private void lookGuarded() {
+        long delayMs = INTERVAL_MS;
+        try {
+            delayMs = look();
+        } catch (RuntimeException e) {
+            faults.handle("a look at the free space", e);
+        }
+        lookAgainAfter(delayMs);
+    }
+
     /// One look.
-    void look() {
+    ///
+    /// @return when the next one is due, in milliseconds
+    long look() {
         MarkSettings now = settings.get();
         long nowMs = time.milliseconds();
         boolean anyShort = false;
+        long leastRoom = Long.MAX_VALUE;
         Map<Path, SpaceLevel> levels = new HashMap<>();
         for (DirectorySpace space : spaces) {
-            SpaceLevel level = space.look(now, nowMs).level();
+            DirectorySpace.State state = space.look(now, nowMs);
+            SpaceLevel level = state.level();
+            leastRoom = Math.min(
+                    leastRoom,
+                    state.usableBytes() - now.marks(state.totalBytes()).shortBytes());
             anyShort |= level != SpaceLevel.AMPLE;
             levels.put(space.path(), level);
         }
@@ -90,6 +108,7 @@ public final class SpaceWatch implements AutoCloseable {
             Set<String> over = overBudget(logs.get());
             spaces.forEach(space -> space.overBudget(over));
         }
+        return anyShort || !nowFull.isEmpty() || leastRoom < CALM_BYTES ? INTERVAL_MS : CALM_INTERVAL_MS;
     }
 
     /// Topics whose logs here have more bytes together than their budget.
@@ -109,7 +128,7 @@ public final class SpaceWatch implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         thread.shutdownNow();
     }
 }

@@ -24,6 +24,7 @@ public final class LogMaintenance {
 
     private static final long LATE_DELETING_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
     private static final long LATE_MS = 10_000;
+    private static final long ANY_TIME = Long.MAX_VALUE - 1;
 
     private final Time time;
     private final LogDirs dirs;
@@ -77,13 +78,15 @@ public final class LogMaintenance {
     /// Deletions make the disk busy, and whoever else wants something of it slow; and they keep
     /// this thread from what else is due. So they get a share of the time.
     private void deleteDoomed(long nowMs) {
+        var doomed =
+                dirs.logs().stream().filter(log -> log.hasDoomedFiles(ANY_TIME)).toList();
         // More is let go of than is deleted: what else is due can wait a little, a full disk cannot.
-        boolean late = dirs.logs().stream().anyMatch(log -> log.hasOverdueFiles(nowMs - LATE_MS));
+        boolean late = doomed.stream().anyMatch(log -> log.hasOverdueFiles(nowMs - LATE_MS));
         long until = time.nanoseconds() + (late ? LATE_DELETING_NANOS : DELETING_NANOS);
         BooleanSupplier mayGoOn = () -> time.nanoseconds() - until < 0;
-        for (PartitionLog log : dirs.logs()) {
+        for (PartitionLog log : doomed) {
             // Where space is short nobody waits for file.delete.delay.ms.
-            long dueMs = log.space().level() == SpaceLevel.AMPLE ? nowMs : Long.MAX_VALUE - 1;
+            long dueMs = log.space().level() == SpaceLevel.AMPLE ? nowMs : ANY_TIME;
             if (log.hasDoomedFiles(dueMs) && mayGoOn.getAsBoolean()) {
                 attempt(() -> log.deleteDoomedFiles(dueMs, mayGoOn));
             }

@@ -4,6 +4,7 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,9 +22,6 @@ final class SparseIndex {
 
     /// So many of the newest entries stay in memory when they are written, for readers near the end of the log.
     private static final int KEPT = 128;
-
-    /// So many entries are read at once in a look-up: a little more than a fetch of 1 MiB passes by default.
-    private static final int NEARBY = 260;
 
     private final LogStorage storage;
     private final int keyBytes;
@@ -45,8 +43,11 @@ final class SparseIndex {
     private long lastKey = -1;
     private int lastValue;
 
-    // The entry that the last look-up in the file found. Only a hint: readers race for it, and check it.
-    private int lastFound;
+    /// Entries of the file from `first` to `end`, exclusive, as they were while the index had those in memory.
+    private record Block(Entries of, int first, int end, ByteBuffer bytes) {}
+
+    // What the last look-up in the file read. Weak, so that segments which nobody reads any more hold nothing.
+    private volatile WeakReference<@Nullable Block> lastRead = new WeakReference<>(null);
 
     private SparseIndex(LogStorage storage, Path path, int keyBytes) {
         this.storage = storage;
@@ -272,46 +273,55 @@ final class SparseIndex {
         return low >= n ? null : new Entry(keyAt(current, low), valueAt(current, low));
     }
 
+    /// Who reads a log in order finds the entry in the block of the look-up before, as a rule.
     private int floorOnDisk(Entries current, int last, long key, int otherwise) throws IOException {
-        // Who reads a log in order finds the entry shortly behind the one before, by a single read.
-        int first = Math.min(lastFound, last);
-        int end = Math.min(first + NEARBY, last + 1);
-        var block = readEntries(first, end);
-        int found = floorIn(block, key);
-        if ((found < 0 && first > 0) || (first + found == end - 1 && end <= last)) {
-            first = 0;
-            end = last + 1;
-            while (end - first > NEARBY) {
-                int middle = (first + end) >>> 1;
-                if (keyAt(current, middle) <= key) {
-                    first = middle;
-                } else {
-                    end = middle;
-                }
-            }
-            block = readEntries(first, end);
-            found = floorIn(block, key);
+        var block = lastRead.get();
+        if (block == null || block.of() != current || !decides(block, last, key)) {
+            block = readBlock(current, last, key);
+            lastRead = new WeakReference<>(block);
         }
-        if (found < 0) {
-            return otherwise;
-        }
-        lastFound = first + found;
-        return block.getInt(found * entryBytes + keyBytes);
+        int found = floorIn(block.bytes(), key);
+        return found < 0 ? otherwise : block.bytes().getInt(found * entryBytes + keyBytes);
     }
 
-    private ByteBuffer readEntries(int first, int end) throws IOException {
-        var block = ByteBuffer.allocate((end - first) * entryBytes);
-        openFile().read(block, (long) first * entryBytes);
-        return block.flip();
+    /// Whether no entry outside of the block can be the key's floor.
+    private boolean decides(Block block, int last, long key) {
+        int found = floorIn(block.bytes(), key);
+        return found < 0 ? block.first() == 0 : block.first() + found < block.end() - 1 || block.end() > last;
+    }
+
+    /// A block that has the key's floor in its first half.
+    private Block readBlock(Entries current, int last, long key) throws IOException {
+        int perBlock = READ_BLOCK / entryBytes;
+        int low = 0;
+        int high = last;
+        while (high - low >= perBlock / 2) {
+            int middle = (low + high) >>> 1;
+            if (keyAt(current, middle) <= key) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        int end = Math.min(low + perBlock, last + 1);
+        var bytes = ByteBuffer.allocate((end - low) * entryBytes);
+        openFile().read(bytes, (long) low * entryBytes);
+        return new Block(current, low, end, bytes.flip());
     }
 
     /// The last of these entries whose key is at most `key`, -1 if there is none.
-    private int floorIn(ByteBuffer block, long key) {
-        int next = 0;
-        while ((next + 1) * entryBytes <= block.limit() && readKey(block, next * entryBytes) <= key) {
-            next++;
+    private int floorIn(ByteBuffer bytes, long key) {
+        int low = 0;
+        int high = bytes.limit() / entryBytes - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            if (readKey(bytes, middle * entryBytes) <= key) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
         }
-        return next - 1;
+        return high;
     }
 
     private long keyAt(Entries current, int index) throws IOException {

@@ -9,7 +9,7 @@ public record MarkSettings(long shortBytes, long fullBytes, long reserveBytes) {
 
     public static final MarkSettings DEFAULTS = new MarkSettings(-1, -1, -1);
 
-    SpaceMarks marks(long totalBytes) {
+    public SpaceMarks marks(long totalBytes) {
         return SpaceMarks.of(shortBytes, fullBytes, reserveBytes, totalBytes);
     }
 }

@@ -3,7 +3,6 @@ package io.moldau.ops.training;
 import io.moldau.broker.Node;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Errors;
-import io.moldau.common.time.SystemTime;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.client.RawClient;
 import io.moldau.ops.logging.LoggingProvider;
@@ -33,7 +32,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 
 /// Starts a node on free ports of the loopback interface, lets a client use it, and stops it.
 ///
@@ -55,7 +53,6 @@ final class TrainingRun {
     private static final int DRAINED_BYTES = 200 * 1024;
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
-    private static final long RETRY_NANOS = 20_000_000;
 
     private TrainingRun() {}
 
@@ -99,7 +96,7 @@ final class TrainingRun {
     private static void use(RawClient client) throws IOException {
         client.call(ApiKey.API_VERSIONS, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
         createTopic(client);
-        awaitLeader(client);
+        expectNone("ListOffsets", endOffset(client));
         var described =
                 client.call(ApiKey.METADATA, new MetadataRequestData().setTopics(null), MetadataResponseData.class);
         var topic = described.topics().stream()
@@ -189,18 +186,6 @@ final class TrainingRun {
                     "Fetch",
                     answer.responses().getFirst().partitions().getFirst().errorCode());
         }
-    }
-
-    /// The node leads the partition some moments after it has answered that the topic is there.
-    private static void awaitLeader(RawClient client) throws IOException {
-        var time = new SystemTime();
-        long deadline = time.nanoseconds() + READY_TIMEOUT.toNanos();
-        short code = endOffset(client);
-        while (code == Errors.NOT_LEADER_OR_FOLLOWER.code() && time.nanoseconds() < deadline) {
-            LockSupport.parkNanos(RETRY_NANOS);
-            code = endOffset(client);
-        }
-        expectNone("ListOffsets", code);
     }
 
     /// Asks where the partition ends, and returns the error code.

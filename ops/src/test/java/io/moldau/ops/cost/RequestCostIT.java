@@ -20,6 +20,7 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ class RequestCostIT {
                         "log.retention.ms=-1");
                 var client = new RawClient(port(node))) {
             var meter = new Meter(calls, "http://127.0.0.1:" + admin);
-            new Asker(new InetSocketAddress("127.0.0.1", port(node)))
+            new Asker(new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node)))
                     .ready(new Clock(new SystemTime(), () -> false), TOPIC, 1, 1, Map.of());
             meter.check("produce of 100 bytes", new Limit(4.3, 6_000), number -> produce(client, 100));
             meter.check("produce of 16 KiB", new Limit(4.3, 6_000), number -> produce(client, 16 * 1024));

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 final class FileReads {
 
     /// Larger regions leave by sendfile.
-    private static final int LOAD_BYTES = 128 * 1024;
+    private static final int LOAD_BYTES = Integer.getInteger("sf", 128) * 1024;
 
     /// So much of one response is read into memory.
     private static final int LOADED_BYTES = 256 * 1024;

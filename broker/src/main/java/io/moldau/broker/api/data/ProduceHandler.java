@@ -181,9 +181,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 throw new ApiException(
                         Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks() + ", it can be -1, 0 or 1");
             }
-            String name =
-                    context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
-            Partition partition = partitions.online(new TopicPartition(name, data.index()));
+            Partition partition = replicaFor(topic, data);
+            String name = partition.topicPartition().topic();
             if (INTERNAL_TOPICS.contains(name) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
                 throw new ApiException(
                         Errors.INVALID_TOPIC_EXCEPTION, name + " is written by the broker itself, not by producers");
@@ -196,6 +195,19 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                         partition, records, terms.with(verification.produceTerms(context.apiVersion())), answer);
             } else {
                 partition.appendAsLeader(records, terms, outcome -> appended(partition, outcome, answer));
+            }
+        }
+
+        private Partition replicaFor(TopicProduceData topic, PartitionProduceData data) {
+            try {
+                String name =
+                        context.apiVersion() >= TOPIC_ID_VERSION ? partitions.topicName(topic.topicId()) : topic.name();
+                return partitions.online(new TopicPartition(name, data.index()));
+            } catch (ApiException e) {
+                if (data.records() instanceof BufferRecords records) {
+                    partitions.refusedWithoutReplica(records.buffer());
+                }
+                throw e;
             }
         }
 

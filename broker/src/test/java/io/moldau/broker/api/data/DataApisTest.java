@@ -155,6 +155,42 @@ class DataApisTest {
         assertThat(client.isClosedByPeer()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondBatchDoesNotOvertakeAFirstOneThatCameBeforeItsTopic(boolean othersHaveWritten) {
+        node.deleteTopic("t");
+        assertThat(produceInSequence(7, 0)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        topicId = node.createTopic("t", 1);
+        if (othersHaveWritten) {
+            assertThat(produceInSequence(OTHER_PRODUCER, 5))
+                    .as("who was not refused may begin anywhere")
+                    .isEqualTo(Errors.NONE);
+        }
+
+        assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+        assertThat(produceInSequence(7, 0)).isEqualTo(Errors.NONE);
+        assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void norOneThatWasRefusedByThePartition() {
+        node.partition("t", 0).producerRefused(7, Errors.NOT_ENOUGH_REPLICAS);
+
+        assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+
+        assertThat(produceInSequence(7, 0)).isEqualTo(Errors.NONE);
+        assertThat(produceInSequence(7, 1)).isEqualTo(Errors.NONE);
+    }
+
+    private Errors produceInSequence(long producerId, int sequence) {
+        var batch = new BatchBuilder()
+                .producer(producerId, (short) 0, sequence)
+                .append(1, null, new byte[1])
+                .build();
+        return Errors.forCode(produced(9, produce(-1, 0, HeapRecords.of(batch))).errorCode());
+    }
+
     private void assertRefused(int version, ProduceRequestData request, Errors error) {
         PartitionProduceResponse answer = produced(version, request);
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(error);
