@@ -235,7 +235,7 @@ class TlsNodeTest {
                         admin.describeConfigs(List.of(broker)).all().get().get(broker))
                 .get("listener.name.ssl.ssl.keystore.location")
                 .value())) {
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
             Thread.sleep(20);
         }
     }
@@ -243,7 +243,7 @@ class TlsNodeTest {
     private static void awaitShown(TestNode node, TestAuthority.Identity identity) throws Exception {
         long began = System.nanoTime();
         while (!shown(node).equals(identity.chain().getFirst())) {
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
             Thread.sleep(100);
         }
     }

@@ -30,13 +30,13 @@ public final class ColdReadCredit {
     /// A single byte was read. If that had to wait for the disk, so will the bytes around it.
     public void probed(long nanos) {
         if (nanos > ALWAYS_FAST_NANOS) {
-            measured(1, nanos);
+            measured(0, nanos);
         }
     }
 
     /// A read was done, wherever.
     public synchronized void measured(long bytes, long nanos) {
-        if (nanos > ALWAYS_FAST_NANOS && nanos / 1000 * FAST_BYTES_PER_MICROSECOND > bytes) {
+        if (nanos > ALWAYS_FAST_NANOS + bytes * 1000 / FAST_BYTES_PER_MICROSECOND) {
             fastInARow = 0;
             granted = 0;
             return;

@@ -29,7 +29,7 @@ record CertificateSwap(TlsCaller caller, List<Integer> ports, Map<String, Object
     static final int PARTITIONS = 3;
 
     /// What a new certificate may take until new connections see it.
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration SOON = Await.patienceFor(Duration.ofSeconds(5));
 
     /// @param next puts a new certificate into its place and returns it
     void underLoad(int swaps, Callable<Certificate> next) throws Exception {

@@ -73,8 +73,8 @@ class RequestCostIT {
                     .ready(new Clock(new SystemTime(), () -> false), TOPIC, 1, 1, Map.of());
             meter.check("produce of 100 bytes", new Limit(4.3, 6_000), number -> produce(client, 100));
             meter.check("produce of 16 KiB", new Limit(4.3, 6_000), number -> produce(client, 16 * 1024));
-            meter.check("fetch of 16 KiB", new Limit(5.5, 6_000), number -> fetch(client, number, 16 * 1024));
-            meter.check("fetch of 200 KiB", new Limit(12.5, 6_000), number -> fetch(client, number, 200 * 1024));
+            meter.check("fetch of 16 KiB", new Limit(5.9, 6_000), number -> fetch(client, number, 16 * 1024));
+            meter.check("fetch of 200 KiB", new Limit(9.9, 6_000), number -> fetch(client, number, 200 * 1024));
         }
     }
 

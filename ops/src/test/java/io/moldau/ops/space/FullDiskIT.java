@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -46,15 +47,15 @@ class FullDiskIT {
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final Duration PRESSURE = LONG ? Duration.ofMinutes(10) : Duration.ZERO;
 
-    /// The long run leaves some of the machine to others.
-    private static final long BYTES_PER_SECOND = LONG ? 5_000_000 : 200_000_000;
+    /// So slow that one producer cannot take all new room while the other one backs off.
+    private static final long BYTES_PER_SECOND = LONG ? 5_000_000 : 15_000_000;
 
     private static final int VOLUME_MIB = 120;
     private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration RETURN = Duration.ofSeconds(10);
+    private static final Duration RETURN = Await.patienceFor(Duration.ofSeconds(10));
 
     /// How long a write may take that has nothing to do with the full disk.
-    private static final Duration UNAFFECTED = Duration.ofSeconds(5);
+    private static final Duration UNAFFECTED = Await.patienceFor(Duration.ofSeconds(5));
 
     private static final String SPREAD = "spread";
     private static final TopicPartition GREEDY = new TopicPartition("greedy", 0);
@@ -138,8 +139,10 @@ class FullDiskIT {
                         .contains("moldau.storage.budget.bytes", GREEDY.topic());
                 try (var open = transaction(cluster.bootstrap());
                         var modest = new PressingLoad(cluster.bootstrap(), MODEST, BYTES_PER_SECOND)) {
-                    modest.awaitWrites(RETURN);
+                    cluster.await("writes within the budget", RETURN, () -> modest.acknowledged() > 0);
                     keepFull(cluster, node, open, List.of(greedy, modest));
+                    // Else there may be too few records to make room by deleting them.
+                    awaitFull(cluster, node, List.of(greedy, modest));
                     startsOnAFullDisk(cluster, volume, List.of(greedy, modest));
                 }
             }
@@ -187,12 +190,13 @@ class FullDiskIT {
     /// @return how long it took until all were acknowledged again
     private static Duration relieve(Admin admin, Relief relief, List<PressingLoad> loads) throws Exception {
         long at = System.nanoTime();
+        var before = loads.stream().collect(Collectors.toMap(load -> load, PressingLoad::acknowledged));
         for (var load : loads) {
             relief.on(admin, load.target(), load.acknowledged());
         }
-        for (var load : loads) {
-            load.awaitWrites(RETURN);
-        }
+        // Not the next acknowledgement from now on: a producer may have filled its share of the room already.
+        before.forEach((load, count) ->
+                Await.until("writes to " + load.target(), RETURN, () -> load.acknowledged() > count, relief::name));
         var back = Duration.ofNanos(System.nanoTime() - at);
         for (var load : loads) {
             configure(admin, load.target().topic(), "retention.ms", "-1");
@@ -430,7 +434,7 @@ class FullDiskIT {
                             .noneMatch(node -> node.id() == 1);
                 });
                 long lastMs = load.silence().plus(load.awaitWrites(RETURN)).toMillis();
-                assertThat(longestMs.accumulateAndGet(lastMs, Math::max)).isLessThan(10_000);
+                assertThat(longestMs.accumulateAndGet(lastMs, Math::max)).isLessThan(RETURN.toMillis());
                 assertThat(cluster.view().leader(GREEDY.topic(), 0)).isNotEqualTo(1);
 
                 configure(cluster.view().admin(), GREEDY.topic(), "retention.bytes", "10000000");

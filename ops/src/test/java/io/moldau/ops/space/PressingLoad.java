@@ -59,6 +59,8 @@ final class PressingLoad implements AutoCloseable {
                         "100000",
                         "buffer.memory",
                         "2000000",
+                        "retry.backoff.max.ms",
+                        "200",
                         "reconnect.backoff.max.ms",
                         "200",
                         "delivery.timeout.ms",
@@ -84,8 +86,8 @@ final class PressingLoad implements AutoCloseable {
                     LockSupport.parkNanos(pause);
                 }
             }
-        } catch (KafkaException e) {
-            // Closed while it waited for room.
+        } catch (KafkaException | IllegalStateException e) {
+            // Closed before it sent, or while it waited for room.
             if (!stopping) {
                 failures.add("sending: " + e);
             }

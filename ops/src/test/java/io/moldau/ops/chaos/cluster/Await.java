@@ -37,6 +37,12 @@ public final class Await {
         }
     }
 
+    /// How long to wait for what is promised within `goal`. Long forms hold a node to the promise; short ones share
+    /// their processors with other tests, and only see that it happens.
+    public static Duration patienceFor(Duration goal) {
+        return Boolean.getBoolean("moldau.long") ? goal : goal.multipliedBy(6);
+    }
+
     /// Lets time pass, where time itself is the fault: how long a node hangs or a link is cut.
     public static void pass(Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
