@@ -275,6 +275,11 @@ public final class PartitionLog {
         return reader.abortedTransactions(fromOffset, upToOffset);
     }
 
+    /// The aborted transactions with records in a slice that was read between these offsets, and few others.
+    public List<AbortedTransaction> abortedTransactions(LogSlice slice, long fromOffset, long upToOffset) {
+        return reader.abortedTransactions(slice, fromOffset, upToOffset);
+    }
+
     /// The first record whose time is at or behind `timestamp`, exact also inside a compressed batch; null if
     /// there is none below `upToOffset`.
     ///
@@ -346,6 +351,19 @@ public final class PartitionLog {
     /// How many producers the log remembers, 0 before its files are open.
     public int producerCount() {
         return producers.count();
+    }
+
+    /// False if the log remembers nothing of the producer. Opens no file to find that out.
+    public boolean mayKnowProducer(long producerId) {
+        content.lock();
+        try {
+            var state = content.state();
+            return state.open()
+                    ? producers.states().epochOf(producerId) >= 0
+                    : state.view().logEndOffset() > 0;
+        } finally {
+            content.unlock();
+        }
     }
 
     /// How many transactions are open in it.

@@ -4,6 +4,7 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// Pairs of a key and an int, both rising, in a file of fixed-size entries: the offset index (relative offset to
 /// position, 8 bytes an entry) and the time index (timestamp to relative offset, 12 bytes).
 ///
-/// The entries of the segment being written stay in memory until [#write]; those that were in the file when it
-/// was opened are looked up there. One thread at a time changes an index (the log's append lock); any thread may
+/// New entries stay in memory until [#write], and the newest of them afterwards too; the others are looked up in
+/// the file. One thread at a time changes an index (the log's append lock); any thread may
 /// look up.
 final class SparseIndex {
 
     private static final int READ_BLOCK = 4096;
+
+    /// So many of the newest entries stay in memory when they are written, for readers near the end of the log.
+    private static final int KEPT = 128;
 
     private final LogStorage storage;
     private final int keyBytes;
@@ -38,6 +42,12 @@ final class SparseIndex {
     private volatile boolean unforced = true;
     private long lastKey = -1;
     private int lastValue;
+
+    /// Entries of the file from `first` to `end`, exclusive, as they were while the index had those in memory.
+    private record Block(Entries of, int first, int end, ByteBuffer bytes) {}
+
+    // What the last look-up in the file read. Weak, so that segments which nobody reads any more hold nothing.
+    private volatile WeakReference<@Nullable Block> lastRead = new WeakReference<>(null);
 
     private SparseIndex(LogStorage storage, Path path, int keyBytes) {
         this.storage = storage;
@@ -263,11 +273,29 @@ final class SparseIndex {
         return low >= n ? null : new Entry(keyAt(current, low), valueAt(current, low));
     }
 
+    /// Who reads a log in order finds the entry in the block of the look-up before, as a rule.
     private int floorOnDisk(Entries current, int last, long key, int otherwise) throws IOException {
+        var block = lastRead.get();
+        if (block == null || block.of() != current || !decides(block, last, key)) {
+            block = readBlock(current, last, key);
+            lastRead = new WeakReference<>(block);
+        }
+        int found = floorIn(block.bytes(), key);
+        return found < 0 ? otherwise : block.bytes().getInt(found * entryBytes + keyBytes);
+    }
+
+    /// Whether no entry outside of the block can be the key's floor.
+    private boolean decides(Block block, int last, long key) {
+        int found = floorIn(block.bytes(), key);
+        return found < 0 ? block.first() == 0 : block.first() + found < block.end() - 1 || block.end() > last;
+    }
+
+    /// A block that has the key's floor in its first half.
+    private Block readBlock(Entries current, int last, long key) throws IOException {
+        int perBlock = READ_BLOCK / entryBytes;
         int low = 0;
         int high = last;
-        int perBlock = READ_BLOCK / entryBytes;
-        while (high - low >= perBlock) {
+        while (high - low >= perBlock / 2) {
             int middle = (low + high) >>> 1;
             if (keyAt(current, middle) <= key) {
                 low = middle;
@@ -275,16 +303,25 @@ final class SparseIndex {
                 high = middle - 1;
             }
         }
-        var block = ByteBuffer.allocate((high - low + 1) * entryBytes);
-        openFile().read(block, (long) low * entryBytes);
-        int found = -1;
-        for (int i = 0; i <= high - low && (i + 1) * entryBytes <= block.position(); i++) {
-            if (readKey(block, i * entryBytes) > key) {
-                break;
+        int end = Math.min(low + perBlock, last + 1);
+        var bytes = ByteBuffer.allocate((end - low) * entryBytes);
+        openFile().read(bytes, (long) low * entryBytes);
+        return new Block(current, low, end, bytes.flip());
+    }
+
+    /// The last of these entries whose key is at most `key`, -1 if there is none.
+    private int floorIn(ByteBuffer bytes, long key) {
+        int low = 0;
+        int high = bytes.limit() / entryBytes - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            if (readKey(bytes, middle * entryBytes) <= key) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
             }
-            found = i;
         }
-        return found < 0 ? otherwise : block.getInt(found * entryBytes + keyBytes);
+        return high;
     }
 
     private long keyAt(Entries current, int index) throws IOException {
@@ -335,11 +372,31 @@ final class SparseIndex {
         target.write(buffer.flip(), expected);
         written = n;
         unforced = true;
+        if (isLarge()) {
+            keepNewest();
+        }
     }
 
-    /// How many entries the file lacks.
-    int unwritten() {
-        return count - written;
+    /// Whether [#write] would give memory back.
+    boolean isLarge() {
+        return inMemory() > 2 * KEPT;
+    }
+
+    /// How many entries are on the heap.
+    int inMemory() {
+        return count - entries.onDisk;
+    }
+
+    private void keepNewest() {
+        var old = entries;
+        int used = inMemory();
+        // A reader that still has the old arrays may see a later count, and must find them sorted up to there.
+        Arrays.fill(old.keys, used, old.keys.length, lastKey);
+        Arrays.fill(old.values, used, old.values.length, lastValue);
+        entries = new Entries(
+                count - KEPT,
+                Arrays.copyOfRange(old.keys, used - KEPT, used),
+                Arrays.copyOfRange(old.values, used - KEPT, used));
     }
 
     /// Leaves the entries to the file; for a segment that will not grow any more. [#write] came first.
