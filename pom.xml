@@ -36,6 +36,7 @@
     <errorprone.java.flags/>
 
     <kafka.version>4.4.0</kafka.version>
+    <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
     <netty.version>4.2.18.Final</netty.version>
     <ratis.version>3.3.0</ratis.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -53,7 +54,10 @@
     <jackson.version>2.23.0</jackson.version>
     <javapoet.version>0.22.0</javapoet.version>
     <junit.version>5.14.4</junit.version>
+    <junit4.version>4.13.2</junit4.version> <!-- one of Kafka's tests asserts by it -->
     <assertj.version>3.27.7</assertj.version>
+    <mockito.version>5.20.0</mockito.version>
+    <hamcrest.version>3.0</hamcrest.version>
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
@@ -154,6 +158,7 @@
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC -XX:TieredStopAtLevel=4 -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder ${moldau.test.flags}</argLine>
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -162,6 +167,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g ${moldau.test.flags}</argLine>
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -219,6 +225,12 @@
       <id>long-forms</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
       <properties><moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit></properties>
+    </profile>
+    <!-- Outside the ordinary build, which is not to download the tests of others. -->
+    <profile>
+      <id>peer-suites</id>
+      <activation><property><name>moldau.long</name><value>true</value></property></activation>
+      <modules><module>peer-suites</module></modules>
     </profile>
     <!-- Maven runs on an older JDK: javac is forked from the toolchain and needs its exports by -J. -->
     <profile>
