@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
@@ -113,5 +114,10 @@ public final class ToolScene {
                                 .stream()
                                 .anyMatch(committed -> committed.offset() == records));
         barrier.awaitGroup(group, GroupState.STABLE);
+        var withTopology = new DescribeStreamsGroupsOptions().includeTopologyDescription(true);
+        Barrier.until(
+                group + " to describe its topology",
+                () -> barrier.admin().describeStreamsGroups(List.of(group), withTopology).all().get().values().stream()
+                        .allMatch(it -> it.topologyDescription().isPresent()));
     }
 }
