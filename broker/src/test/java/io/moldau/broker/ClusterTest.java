@@ -259,4 +259,27 @@ class ClusterTest {
             }
         }
     }
+
+    @Test
+    void aBrokerThatHasStoppedIsGivenReplicas() throws Exception {
+        try (TestCluster cluster = TestCluster.combined(data, 1).start()) {
+            cluster.add(2, "process.roles", "broker")
+                    .set(2, "listeners", "PLAINTEXT://127.0.0.1:0")
+                    .set(2, "controller.quorum.voters", "1@" + cluster.address(1, "CONTROLLER"))
+                    .start()
+                    .stop(2);
+            while (cluster.node(1).metadata().image().cluster().isUnfenced(2)) {
+                Thread.sleep(10);
+            }
+            try (Admin admin = admin(cluster.bootstrapServers())) {
+                admin.createTopics(List.of(new NewTopic("meanwhile", 1, (short) 2)))
+                        .all()
+                        .get();
+                TopicPartitionInfo partition =
+                        described(admin, "meanwhile").partitions().getFirst();
+                assertThat(ids(partition.replicas())).containsExactly(1, 2);
+                assertThat(ids(partition.isr())).containsExactly(1);
+            }
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package io.moldau.suites;
 
-import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -8,6 +7,7 @@ import io.moldau.suites.Expectations.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.DynamicTest;
 public final class SuiteRun {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("moldau.suite.only", ""));
     private static final int PARALLEL = Integer.getInteger("moldau.suite.parallel", 6);
-private static final boolean RETRY = Boolean.parseBoolean(System.getProperty("moldau.suite.retry", "true"));
+    private static final boolean RETRY = Boolean.parseBoolean(System.getProperty("moldau.suite.retry", "true"));
 
-private final Expectations expectations;
+    private final Expectations expectations;
     private final Path folder;
 
     public SuiteRun(String suite) throws IOException {
@@ -88,14 +88,18 @@ private final Expectations expectations;
     }
 
     /// Many tests allow a step a second or two, which a busy machine does not keep. Both tries stay in the results.
-private Outcome secondTry(Outcome first, Callable<Outcome> test) throws Exception {
-if (!RETRY || first.status() != Outcome.Status.FAILED || expectations.objection(first).isEmpty()) { return first; }
-System.out.println(first.test() + " is run again, alone. It failed with: " + first.detail());
-Files.move(log(first.test()), log(first.test() + ".first"), StandardCopyOption.REPLACE_EXISTING);
-return runAndRecord(test);
-}
+    private Outcome secondTry(Outcome first, Callable<Outcome> test) throws Exception {
+        if (!RETRY
+                || first.status() != Outcome.Status.FAILED
+                || expectations.objection(first).isEmpty()) {
+            return first;
+        }
+        System.out.println(first.test() + " is run again, alone. It failed with: " + first.detail());
+        Files.move(log(first.test()), log(first.test() + ".first"), StandardCopyOption.REPLACE_EXISTING);
+        return runAndRecord(test);
+    }
 
-private void judge(Outcome outcome) {
+    private void judge(Outcome outcome) {
         String test = outcome.test();
         expectations.objection(outcome).ifPresent(why -> Assertions.fail(test + ": " + why + "\nSee " + log(test)));
         // A failure that is expected must not count as a pass.

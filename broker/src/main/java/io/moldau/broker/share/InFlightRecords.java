@@ -75,6 +75,9 @@ final class InFlightRecords {
     /// By first offset; together they cover everything from start to end.
     private final TreeMap<Long, RecordRun> runs = new TreeMap<>();
 
+    /// First and last offset of records that failed together until their portions began to shrink.
+    private final TreeMap<Long, Long> suspects = new TreeMap<>();
+
     private long start;
     private long end;
 
@@ -211,10 +214,13 @@ final class InFlightRecords {
             }
             long first = Math.max(run.first(), readFrom);
             long last = Math.min(run.last(), batches.last());
-            long portion = portion(run.deliveryCount(), last - first + 1, terms.deliveryLimit());
-            boolean suspect = lastTry || portion < last - first + 1;
+            Span together = failedTogether(first, last);
+            long size = together.last() - together.first() + 1;
+            long portion = portion(run.deliveryCount(), size, terms.deliveryLimit());
+            boolean suspect = lastTry || portion < size;
             if (suspect) {
-                last = first + Math.min(portion, room) - 1;
+                suspects.put(together.first(), together.last());
+                last = Math.min(last, first + Math.min(portion, room) - 1);
             } else if (last - first + 1 > room) {
                 last = lastWithin(first, last, room, batches, terms.exact());
             }
@@ -224,6 +230,17 @@ final class InFlightRecords {
             room = suspect ? 0 : room - (last - first + 1);
         }
         return room;
+    }
+
+    /// Portions are shares of all that failed together. As shares of what is left they would dwindle to single records.
+    private Span failedTogether(long first, long last) {
+        while (!suspects.isEmpty() && suspects.firstEntry().getValue() < start) {
+            suspects.pollFirstEntry();
+        }
+        Map.Entry<Long, Long> known = suspects.floorEntry(first);
+        return known != null && known.getValue() >= first
+                ? new Span(known.getKey(), known.getValue())
+                : new Span(first, last);
     }
 
     /// How many of records that have failed together may be tried together. After half of their tries the portions

@@ -164,7 +164,7 @@ class InFlightRecordsTest {
             counts.add(got.deliveryCount());
             settle("a", all(got.first(), got.last(), 2));
         }
-        assertThat(sizes.subList(0, 4)).containsExactly(8L, 8L, 8L, 4L);
+        assertThat(sizes).containsExactly(8L, 8L, 8L, 4L, 1L, 1L, 1L, 1L, 4L, 1L, 1L, 1L, 1L);
         assertThat(counts.subList(0, 5)).containsExactly(1, 2, 3, 4, 5);
         assertThat(counts).filteredOn(it -> it == 5).hasSize(8);
         assertThat(counts).allMatch(it -> it <= LIMIT);

@@ -82,18 +82,21 @@ class PlacementTest {
     }
 
     @Seeds(count = 50)
-void withAReplicaInEachRackAllBrokersGetExactlyAsMany(long seed) {
-var random = new SplittableRandom(seed);
-int count = 3 * (1 + random.nextInt(4));
-int rounds = 1 + random.nextInt(5);
-var brokers = new ArrayList<UsableBroker>();
-for (int id = 0; id < count; id++) { brokers.add(new UsableBroker(id, "rack-" + id % 3, false)); }
-Map<Integer, Integer> replicas = new HashMap<>();
-placer.place(count * rounds, 3, brokers, random).forEach(placed -> placed.forEach(id -> replicas.merge(id, 1, Integer::sum)));
-assertThat(replicas.values()).containsOnly(3 * rounds);
-}
+    void withAReplicaInEachRackAllBrokersGetExactlyAsMany(long seed) {
+        var random = new SplittableRandom(seed);
+        int count = 3 * (1 + random.nextInt(4));
+        int rounds = 1 + random.nextInt(5);
+        var brokers = new ArrayList<UsableBroker>();
+        for (int id = 0; id < count; id++) {
+            brokers.add(new UsableBroker(id, "rack-" + id % 3, false));
+        }
+        Map<Integer, Integer> replicas = new HashMap<>();
+        placer.place(count * rounds, 3, brokers, random)
+                .forEach(placed -> placed.forEach(id -> replicas.merge(id, 1, Integer::sum)));
+        assertThat(replicas.values()).containsOnly(3 * rounds);
+    }
 
-private static void assertSpread(Map<Integer, Integer> counts, int total, int brokers) {
+    private static void assertSpread(Map<Integer, Integer> counts, int total, int brokers) {
         double fair = (double) total / brokers;
         assertThat(counts).hasSize(brokers);
         counts.forEach((id, count) ->

@@ -40,8 +40,10 @@ public final class ClusterSettings {
         settings.put("moldau.cluster.id", plan.clusterId());
         settings.put("log.dirs", String.join(",", node.logDataDirectories()));
         // Every test pays for these anew.
-settings.put("log.cleaner.dedupe.buffer.size", "2097152");
-settings.put("offsets.topic.num.partitions", "3"); settings.put("transaction.state.log.num.partitions", "3"); settings.put("share.coordinator.state.topic.num.partitions", "3");
+        settings.put("log.cleaner.dedupe.buffer.size", "2097152");
+        settings.put("offsets.topic.num.partitions", "3");
+        settings.put("transaction.state.log.num.partitions", "3");
+        settings.put("share.coordinator.state.topic.num.partitions", "3");
         addListeners(node.id(), settings);
         if (plan.brokerListenerProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
             addLogin(node.id(), settings);

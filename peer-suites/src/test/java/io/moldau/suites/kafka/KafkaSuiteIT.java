@@ -1,8 +1,5 @@
 package io.moldau.suites.kafka;
 
-import java.time.Duration;
-import org.junit.jupiter.api.Assertions;
-import org.apache.kafka.common.test.KafkaClusterTestKit;
 import io.moldau.suites.Outcome;
 import io.moldau.suites.Outcome.Status;
 import io.moldau.suites.SuiteRun;
@@ -10,10 +7,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.test.KafkaClusterTestKit;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.platform.engine.DiscoverySelector;
@@ -23,7 +23,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /// Apache Kafka's integration tests, as published, against nodes of Moldau. `kafka.txt` lists the exceptions.
 class KafkaSuiteIT {
-    private static final int STACK_FRAMES = 40; private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final int STACK_FRAMES = 40;
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     @TestFactory
     List<DynamicTest> kafka() throws IOException, ClassNotFoundException {
@@ -41,10 +42,16 @@ class KafkaSuiteIT {
                 .configurationParameter(
                         "junit.jupiter.extensions.autodetection.include", ClusterTestProvider.class.getName())
                 // The minute that Kafka allows a test is meant for a machine of its own.
-.configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
+                .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled")
                 .build();
         var listener = new SummaryGeneratingListener();
-        Assertions.assertTimeoutPreemptively(PATIENCE, () -> { LauncherFactory.create().execute(request, listener); KafkaClusterTestKit.closeAll(); }, name);
+        Assertions.assertTimeoutPreemptively(
+                PATIENCE,
+                () -> {
+                    LauncherFactory.create().execute(request, listener);
+                    KafkaClusterTestKit.closeAll();
+                },
+                name);
         var summary = listener.getSummary();
         try (var out = new PrintWriter(Files.newBufferedWriter(log))) {
             summary.printFailuresTo(out, STACK_FRAMES);

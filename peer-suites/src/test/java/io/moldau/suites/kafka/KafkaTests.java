@@ -1,12 +1,9 @@
 package io.moldau.suites.kafka;
 
-import org.junit.platform.commons.support.ReflectionSupport;
-import org.junit.platform.commons.support.HierarchyTraversalMode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
@@ -15,6 +12,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.test.api.ClusterTemplate;
 import org.apache.kafka.common.test.api.ClusterTest;
 import org.apache.kafka.common.test.api.ClusterTests;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 

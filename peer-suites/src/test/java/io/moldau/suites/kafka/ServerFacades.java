@@ -67,7 +67,7 @@ public final class ServerFacades {
     public BrokerServer broker() {
         return server(BrokerServer.class)
                 .on("isShutdown", _ -> !node.isRunning())
-                .on("brokerState", _ -> node.isRunning() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING)
+                .on("brokerState", _ -> node.isRunning() ? BrokerState.RUNNING : BrokerState.SHUTTING_DOWN)
                 .on("boundPort", call -> port(call.getArgument(0)))
                 .on("metadataCache", _ -> metadataCache())
                 .on("logManager", _ -> logManager())

@@ -21,7 +21,9 @@ final class Placement {
     static List<ReplicaPlacer.UsableBroker> usableBrokers(ClusterImage cluster) {
         var usable = new ArrayList<ReplicaPlacer.UsableBroker>();
         for (BrokerRegistration broker : cluster.brokers()) {
-            if (!broker.inControlledShutdown() && broker.takesReplicas()) {
+            // One that has stopped counts as any other that is down, or no topic could be made during a restart.
+            boolean leaving = broker.inControlledShutdown() && !broker.fenced();
+            if (!leaving && broker.takesReplicas()) {
                 usable.add(new ReplicaPlacer.UsableBroker(broker.id(), broker.rack(), broker.fenced()));
             }
         }

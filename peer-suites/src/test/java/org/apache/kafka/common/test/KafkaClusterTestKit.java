@@ -22,14 +22,13 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.Feature;
-import org.apache.kafka.server.common.MetadataVersion;
 
 /// A cluster of Moldau's nodes under the name of the class by which Kafka's tests start theirs. It comes first on the
 /// class path, so the published tests run unchanged. It has the methods they link to, and belongs to a test's thread.
 public final class KafkaClusterTestKit implements AutoCloseable {
-private static final ThreadLocal<List<KafkaClusterTestKit>> MADE = ThreadLocal.withInitial(ArrayList::new);
+    private static final ThreadLocal<List<KafkaClusterTestKit>> MADE = ThreadLocal.withInitial(ArrayList::new);
 
-private final TestKitNodes plan;
+    private final TestKitNodes plan;
     private final List<SuiteNode> nodes = new ArrayList<>();
     private final Map<Integer, BrokerServer> brokers = new TreeMap<>();
     private final Map<Integer, ControllerServer> controllers = new TreeMap<>();
@@ -54,7 +53,9 @@ private final TestKitNodes plan;
         }
 
         public KafkaClusterTestKit build() {
-            var cluster = new KafkaClusterTestKit(plan, new ClusterSettings(plan, settings)); MADE.get().add(cluster); return cluster;
+            var cluster = new KafkaClusterTestKit(plan, new ClusterSettings(plan, settings));
+            MADE.get().add(cluster);
+            return cluster;
         }
     }
 
@@ -150,6 +151,11 @@ private final TestKitNodes plan;
         Utils.delete(new File(plan.baseDirectory()));
     }
 
-/// Closes the clusters that this thread has made. Kafka leaves one running when the set-up of its test fails.
-public static void closeAll() throws IOException { for (KafkaClusterTestKit cluster : MADE.get()) { cluster.close(); } MADE.remove(); }
+    /// Closes the clusters that this thread has made. Kafka leaves one running when the set-up of its test fails.
+    public static void closeAll() throws IOException {
+        for (KafkaClusterTestKit cluster : MADE.get()) {
+            cluster.close();
+        }
+        MADE.remove();
+    }
 }
