@@ -116,7 +116,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
     private List<DescribedConfig> describeTopic(Map<String, String> overrides, Dynamic dynamic) {
         List<DescribedConfig> described = new ArrayList<>();
         for (KnownKey known : TopicConfigKeys.ALL) {
-            if (!known.key().isHidden()) {
+            if (!known.key().isHidden() || overrides.containsKey(known.name())) {
                 described.add(describe(known.key(), topicSynonyms(known.key(), overrides, dynamic), false));
             }
         }

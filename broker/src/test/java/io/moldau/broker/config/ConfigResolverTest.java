@@ -166,4 +166,14 @@ class ConfigResolverTest {
         assertThat(resolver.ofGroup(GroupConfigKeys.CONSUMER_SESSION_TIMEOUT_MS, "other", configs))
                 .isEqualTo(45_000);
     }
+
+    @Test
+    void aHiddenTopicKeyIsDescribedWhereItIsSet() {
+        String key = "internal.segment.bytes";
+        var configs = image(Map.of(ConfigResource.topic("t"), Map.of(key, "1000")));
+        assertThat(find(resolver(Map.of()).describeTopic("t", configs), key).value())
+                .isEqualTo("1000");
+        assertThat(resolver(Map.of()).describeTopic("other", configs))
+                .noneMatch(config -> config.key().name().equals(key));
+    }
 }

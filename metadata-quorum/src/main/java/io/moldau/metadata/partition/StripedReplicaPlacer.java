@@ -46,14 +46,16 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
             return found >= 0 ? found : follower(fenced, taken);
         }
 
-        /// The next in turn of those that follow least: who was passed over catches up.
+        /// A partition's first replica in this rack goes to the next of those that follow least, so that who was passed
+        /// over catches up. Further ones go by turn alone, which varies who shares partitions with whom.
         private int follower(List<Integer> brokers, List<Integer> taken) {
+            boolean first = Collections.disjoint(brokers, taken);
             int found = -1;
             int steps = 0;
             int least = Integer.MAX_VALUE;
             for (int i = 0; i < brokers.size(); i++) {
                 int broker = brokers.get((nextFollower + i) % brokers.size());
-                int count = follows.getOrDefault(broker, 0);
+                int count = first ? follows.getOrDefault(broker, 0) : 0;
                 if (count < least && !taken.contains(broker)) {
                     found = broker;
                     steps = i + 1;
@@ -62,7 +64,7 @@ public final class StripedReplicaPlacer implements ReplicaPlacer {
             }
             if (found >= 0) {
                 nextFollower += steps;
-                follows.put(found, least + 1);
+                follows.merge(found, 1, Integer::sum);
             }
             return found;
         }

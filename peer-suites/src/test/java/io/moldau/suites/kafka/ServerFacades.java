@@ -158,7 +158,8 @@ public final class ServerFacades {
         return topic(name)
                 .map(topic -> topic.partition(index))
                 .map(partition -> new LeaderAndIsr(
-                        partition.leader(),
+                        // As clients are told: in our metadata a sole replica stays leader while it is stopped.
+                        image().cluster().isUnfenced(partition.leader()) ? partition.leader() : LeaderAndIsr.NO_LEADER,
                         partition.leaderEpoch(),
                         partition.isr(),
                         LeaderRecoveryState.valueOf(
