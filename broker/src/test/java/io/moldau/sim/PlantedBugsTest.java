@@ -17,7 +17,7 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
-            Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, 163L),
+            Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, 1509L),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, 265L),
             Map.entry(PlantedBug.IGNORE_LEADER_EPOCH, 10L),
             Map.entry(PlantedBug.ACK_WITH_STALE_ISR, 16L),
