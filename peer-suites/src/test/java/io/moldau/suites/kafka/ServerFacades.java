@@ -67,7 +67,7 @@ public final class ServerFacades {
     public BrokerServer broker() {
         return server(BrokerServer.class)
                 .on("isShutdown", _ -> !node.isRunning())
-                .on("brokerState", _ -> node.isRunning() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING)
+                .on("brokerState", _ -> node.isRunning() ? BrokerState.RUNNING : BrokerState.SHUTTING_DOWN)
                 .on("boundPort", call -> port(call.getArgument(0)))
                 .on("metadataCache", _ -> metadataCache())
                 .on("logManager", _ -> logManager())
@@ -158,7 +158,8 @@ public final class ServerFacades {
         return topic(name)
                 .map(topic -> topic.partition(index))
                 .map(partition -> new LeaderAndIsr(
-                        partition.leader(),
+                        // As clients are told: in our metadata a sole replica stays leader while it is stopped.
+                        image().cluster().isUnfenced(partition.leader()) ? partition.leader() : LeaderAndIsr.NO_LEADER,
                         partition.leaderEpoch(),
                         partition.isr(),
                         LeaderRecoveryState.valueOf(
