@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Kafka's share consumer, which now and then is closed with records in its hands.
@@ -37,6 +38,15 @@ final class JavaShareMember extends ShareMember {
 
     @Override
     void live() {
+        try {
+            consume();
+        } catch (KafkaException e) {
+            // As when a commit finds no broker in time. The history has its records as not confirmed.
+            System.out.println("share: a consumer ended by " + e);
+        }
+    }
+
+    private void consume() {
         // It fetches ahead, so all that is certain of a record is that it was asked for after this.
         long born = System.nanoTime();
         var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());

@@ -102,10 +102,11 @@ final class ShareChecker {
                 && history.killsWithin(first.fetch().hull(next.fetch())) == 0;
     }
 
-    /// The last delivery may have gone to a member that crashed before it saw it.
+    /// The last delivery may have gone to a member that crashed before it saw it. A late rejection may count for a
+    /// later delivery to the same member.
     private boolean hasReason(Letter letter, List<Delivery> all) {
         return letter.rejected()
-                ? all.stream().anyMatch(it -> it.answer() == AcknowledgeType.REJECT && it.count() == letter.count())
+                ? all.stream().anyMatch(it -> it.answer() == AcknowledgeType.REJECT)
                 : letter.count() == limit && !all.stream().allMatch(it -> it.isFinal() && it.count() == 1);
     }
 }

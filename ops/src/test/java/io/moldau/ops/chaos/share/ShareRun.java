@@ -42,6 +42,7 @@ public final class ShareRun implements AutoCloseable {
     private static final int LIMIT = 5;
     private static final int PARTITIONS = 3;
     private static final int JAVA_MEMBERS = 2;
+    private static final int FIRST_RECORDS = 30;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final ClusterProcesses cluster;
@@ -79,6 +80,13 @@ public final class ShareRun implements AutoCloseable {
         var random = new SplittableRandom(seed);
         for (int i = 0; i < JAVA_MEMBERS; i++) {
             start(new JavaShareMember(cluster.bootstrap(), history, random.split()));
+        }
+        try {
+            // Kafka's consumers are seen at work before others could take all records from them.
+            sendAndAwaitSome(FIRST_RECORDS);
+        } catch (Throwable e) {
+            close();
+            throw e;
         }
         cluster.brokers().forEach(broker -> start(new CrashingShareMember(broker, history, random.split())));
     }
