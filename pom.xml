@@ -230,7 +230,7 @@
     <profile>
       <id>peer-suites</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
-      <modules><module>peer-suites</module></modules>
+      <modules><module>ops/peer-suites</module></modules>
     </profile>
     <!-- Maven runs on an older JDK: javac is forked from the toolchain and needs its exports by -J. -->
     <profile>

@@ -99,7 +99,7 @@ public final class GroupConfigKeys {
             .defaultTo(List.of())
             .importance(LOW)
             .standInFor("group.streams.rack.aware.assignment.tags")
-            .describedAs("Client tags by which standby copies are spread.");
+            .describedAs("Client tags that members should have. Standbys are not placed by them.");
 
     public static final ConfigKey<Long> STREAMS_ACCEPTABLE_RECOVERY_LAG = ConfigKey.of(
                     "streams.acceptable.recovery.lag", ConfigType.longAtLeast(0L))

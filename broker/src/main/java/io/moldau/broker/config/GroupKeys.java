@@ -447,7 +447,7 @@ public final class GroupKeys {
             KnownKey.used(ConfigKey.of("group.streams.rack.aware.assignment.tags", ConfigType.list())
                     .defaultTo(List.of())
                     .importance(LOW)
-                    .describedAs("Client tags by which standby copies are spread.")),
+                    .describedAs("Client tags that members should have. Standbys are not placed by them.")),
             KnownKey.used(GROUP_STREAMS_SESSION_TIMEOUT_MS),
             KnownKey.used(ConfigKey.of("group.streams.task.offset.interval.ms", ConfigType.intAtLeast(1))
                     .defaultTo(60_000)

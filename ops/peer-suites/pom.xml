@@ -5,6 +5,7 @@
     <groupId>io.moldau</groupId>
     <artifactId>moldau</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>peer-suites</artifactId>
   <packaging>jar</packaging>
