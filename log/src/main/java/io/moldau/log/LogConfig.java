@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`: records may be this much older than the clock
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`: records may be this much ahead of the clock
 /// @param storageBudgetBytes Moldau's own `moldau.storage.budget.bytes`: what the topic may have on a broker whose disk
-/// is
-///     short of space; -1 for no limit
+///     is short of space; -1 for no limit
 /// @param fullValidation Moldau's own: compressed batches are decompressed and every record is checked, as Kafka
 ///     does
 public record LogConfig(

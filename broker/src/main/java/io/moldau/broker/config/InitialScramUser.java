@@ -26,8 +26,7 @@ public record InitialScramUser(ScramHash hash, String name, String password, int
     }
 
     /// @param text `SCRAM-SHA-512=[name=alice,password=...];...`; null for nobody. A password may have any character
-    /// but
-    ///     `,` and `;`
+    ///     but `,` and `;`
     /// @throws ConfigException if it is not of that form; the message shows no password
     public static List<InitialScramUser> parse(@Nullable String text) {
         List<InitialScramUser> users = new ArrayList<>();

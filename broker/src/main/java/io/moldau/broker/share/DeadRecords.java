@@ -7,7 +7,6 @@ import java.util.List;
 /// @param first offset of the first one
 /// @param last offset of the last one
 /// @param rejected by a member; else they were delivered as often as allowed
-
 public record DeadRecords(long first, long last, int deliveryCount, boolean rejected) {
     /// What lies from `from` to `to`, both included.
     static List<DeadRecords> between(List<DeadRecords> all, long from, long to) {

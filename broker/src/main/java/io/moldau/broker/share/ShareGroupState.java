@@ -17,8 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /// again until it is answered or its time is over.
 ///
 /// Any thread. The answers have a row for each partition asked about, with its own error code; a coordinator that is
-/// not
-/// to be had is one of them (COORDINATOR_NOT_AVAILABLE), never a failed future.
+/// not to be had is one of them (COORDINATOR_NOT_AVAILABLE), never a failed future.
 public interface ShareGroupState {
 
     CompletableFuture<InitializeShareGroupStateResponseData> initialize(InitializeShareGroupStateRequestData request);

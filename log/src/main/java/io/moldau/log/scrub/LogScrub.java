@@ -10,8 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 
 /// Reads all of a log's records and checks them and the indexes, at the pace it is given. What is damaged the log is
-/// told of. Used by
-/// one thread; the log is appended to and read meanwhile.
+/// told of. Used by one thread; the log is appended to and read meanwhile.
 public final class LogScrub {
 
     private static final int CHUNK = 256 << 10;

@@ -25,8 +25,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /// One share consumer with its own defaults, which accepts all it gets: first a backlog as fast as it goes, then
-/// records
-/// that come at a steady rate. Each round has a group of its own.
+/// records that come at a steady rate. Each round has a group of its own.
 record BenchShareCell(String name, String description, Clients clients) implements Cell {
     private static final String TOPIC = "q1";
     private static final long RECORDS = 300_000;
@@ -75,8 +74,7 @@ record BenchShareCell(String name, String description, Clients clients) implemen
     }
 
     /// Sets the group to the beginning of the topic. Its first heartbeat then finds partitions to assign, where a new
-    /// group
-    /// waits seconds for its second.
+    /// group waits seconds for its second.
     ///
     /// @return how many records there are
     private long rewind(Target target, String group) throws InterruptedException {

@@ -15,8 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A share group whose members accept, release and reject by chance and crash with records in their hands, while
-/// brokers
-/// are killed. Its history and its dead letters are checked record by record.
+/// brokers are killed. Its history and its dead letters are checked record by record.
 ///
 /// The options are those of [ChaosIT].
 class ShareGroupChaosIT {

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// What is remembered of consumer and share groups besides their records, and lost with the shard: nothing in it
-/// matters for
-/// longer than until the members' next heartbeats.
+/// matters for longer than until the members' next heartbeats.
 final class ConsumerGroupMemory {
 
     private static final long NEVER = -1L;

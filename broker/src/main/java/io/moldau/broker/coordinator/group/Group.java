@@ -47,8 +47,7 @@ public sealed interface Group permits ClassicGroup, RecordedGroup {
     String stateName();
 
     /// `consumer` for a group of consumers, `share` for a share group, `streams` for one of Kafka Streams; empty for
-    /// one
-    /// that only has offsets.
+    /// one that only has offsets.
     String protocolTypeName();
 
     /// How many members there are.

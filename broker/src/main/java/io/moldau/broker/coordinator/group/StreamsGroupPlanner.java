@@ -168,8 +168,7 @@ final class StreamsGroupPlanner {
     // ---- what follows ----
 
     /// Writes what the member says and, if that, the topics or the settings ask for another assignment, the group's
-    /// next
-    /// epoch.
+    /// next epoch.
     void refreshGroup(
             GroupDraft<StreamsGroup> draft,
             StreamsMember before,

@@ -12,8 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What the streams groups of a shard have said of their processors and stores (KIP-1331). It is kept in memory only:
-/// the
-/// next coordinator asks the members again. Owned by its [GroupShard].
+/// the next coordinator asks the members again. Owned by its [GroupShard].
 final class TopologyDescriptions {
     /// So long a member has to answer before any is asked again.
     static final long ASK_AGAIN_MS = 30_000;

@@ -25,8 +25,7 @@ record StateBatch(long first, long last, byte state, short deliveries) {
     }
 
     /// One list of what two lists say, in order, without overlaps, and without what is below the start offset.
-    /// Neighbours
-    /// of which the same is said become one.
+    /// Neighbours of which the same is said become one.
     ///
     /// @param startOffset -1 for none
     static List<StateBatch> merge(List<StateBatch> before, List<StateBatch> added, long startOffset) {

@@ -10,8 +10,7 @@ import java.util.concurrent.TimeoutException;
 import javax.security.auth.login.LoginException;
 
 /// Bounds how long this node waits for its KDC. The JDK gives up on one that hangs after `kdc_timeout` × `max_retries`
-/// of
-/// krb5.conf, a minute and a half by default, and asks the next one only then.
+/// of krb5.conf, a minute and a half by default, and asks the next one only then.
 ///
 /// Therefore a question goes on when nobody waits for its answer any more: it is how the JDK learns which KDC to leave
 /// alone. Thread-safe.

@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The directory of a voter and the file that says whose it is.
 ///
 ///     quorum.properties   cluster id, node id, directory id, whether the log was ever opened here, whether it is a
-/// voter's
-///     commit.mark         see CommitMark
-///     vote.mark           see VoteMark
-///     voters.mark         see RaftFiles
+///     voter's commit.mark         see CommitMark vote.mark           see VoteMark voters.mark         see RaftFiles
 ///     raft/               Ratis' own; it must hold nothing else
 public final class QuorumDirectory {
 

@@ -32,8 +32,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 
 /// Speaks the protocol itself with one broker, for two things that Kafka's consumer cannot do in a test's process: know
-/// when
-/// each record was asked for, and die without a word. It fetches all that the broker leads, and joins no group for
+/// when each record was asked for, and die without a word. It fetches all that the broker leads, and joins no group for
 /// that.
 final class CrashingShareMember extends ShareMember {
     private static final int CRASHES_ONE_IN = 15;

@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Judges the history of a share group that is done with its topic. Pure.
 ///
 /// Locks live in the memory of a partition's leader (KIP-932). So a kill of a broker excuses two things: that a lock
-/// ends
-/// early, and that a delivery whose end was not confirmed is repeated under the same count. Where counts are strict it
-/// excuses only the first.
+/// ends early, and that a delivery whose end was not confirmed is repeated under the same count. Where counts are
+/// strict it excuses only the first.
 final class ShareChecker {
     /// What must not happen.
     enum Kind {

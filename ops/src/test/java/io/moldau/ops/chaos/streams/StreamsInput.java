@@ -37,8 +37,7 @@ public final class StreamsInput implements AutoCloseable {
     private volatile boolean stopping;
 
     /// @param firstTimeMs of the first records; neither so old that brokers forget them, nor so late that later ones
-    /// are
-    ///     of the future
+    ///     are of the future
     public StreamsInput(String bootstrap, long seed, long firstTimeMs) {
         this.firstTimeMs = firstTimeMs;
         random = new Random(seed);

@@ -68,8 +68,7 @@ public final class StickyTaskAssignor {
     }
 
     /// As many tasks as each member may have so that all have about as many. Who is full is counted out, and the rest
-    /// is
-    /// divided anew.
+    /// is divided anew.
     private static final class Quota {
         private int tasks;
         private int members;

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// As in consumer groups, a member first gives up what it loses, and stays behind meanwhile; then it comes into the
 /// target's epoch and gets what is free; the rest follows as others let go of it. What it has already and is to have
-/// for
-/// another purpose changes over without being given up, for the state stays on its disk. Pure.
+/// for another purpose changes over without being given up, for the state stays on its disk. Pure.
 public final class TaskReconciliation {
 
     private final String processId;
