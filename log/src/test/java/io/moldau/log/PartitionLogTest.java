@@ -14,12 +14,18 @@ import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.TimestampType;
+import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PartitionLogTest {
@@ -41,6 +47,33 @@ class PartitionLogTest {
         assertThat(directory.resolve("topic-0")).doesNotExist();
         assertThat(fixture.log().read(0, 100, 10, true)).isEqualTo(new ReadOutcome.Slice(LogSlice.empty()));
         assertThat(fixture.log().read(1, 100, 10, true)).isEqualTo(new ReadOutcome.OutOfRange(0, 0));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void onlyFilesOfRecordsStayOpen() throws IOException {
+        fixture.config(LogConfig.DEFAULTS.toBuilder()
+                .segmentBytes(1000)
+                .indexIntervalBytes(1)
+                .build());
+        for (int i = 0; i < 100; i++) {
+            fixture.append(fixture.batch(1));
+        }
+        fixture.log().flush();
+        crash();
+        var log = fixture.reopen();
+        assertThat(LogFixture.records(log)).hasSize(100);
+        assertThat(log.offsetForTimestamp(time.milliseconds(), 100)).isNotNull();
+
+        List<String> open = new ArrayList<>();
+        for (File descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
+            open.add(descriptor.getCanonicalPath());
+        }
+        String partition = directory.resolve("topic-0").toRealPath().toString();
+        assertThat(open)
+                .filteredOn(path -> path.startsWith(partition))
+                .isNotEmpty()
+                .allMatch(path -> path.endsWith(".log"));
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class LogLoader {
     private final long nowMs;
 
     private final BatchScan scan = new BatchScan();
-    private final ByteBuffer scratch = ByteBuffer.allocateDirect(64 << 10);
+    private final ByteBuffer scratch = ByteBuffer.allocate(8 << 10);
     private final List<LogSegment> segments = new ArrayList<>();
     private final TreeSet<Long> snapshots = new TreeSet<>();
     private long bytesScanned;

@@ -6,9 +6,13 @@ import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Pairs of a key and an int, both rising, in a file of fixed-size entries: the offset index (relative offset to
 /// position, 8 bytes an entry) and the time index (timestamp to relative offset, 12 bytes).
@@ -16,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// New entries stay in memory until [#write], and the newest of them afterwards too; the others are looked up in
 /// the file. One thread at a time changes an index (the log's append lock); any thread may
 /// look up.
+///
+/// The file is open only for the moment of a read or write, unless it is [held][#hold]: a segment costs one file
+/// descriptor and not three.
 final class SparseIndex {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SparseIndex.class);
 
     private static final int READ_BLOCK = 4096;
 
@@ -27,7 +36,8 @@ final class SparseIndex {
     private final int keyBytes;
     private final int entryBytes;
     private volatile Path path;
-    private @Nullable LogFile file;
+    private volatile @Nullable LogFile held;
+    private volatile boolean hasFile;
 
     // Entries [0, onDisk) are only in the file; the arrays hold those from there on. Replaced as a whole.
     private record Entries(int onDisk, long[] keys, int[] values) {
@@ -99,7 +109,7 @@ final class SparseIndex {
 
     /// How many entries the file has, -1 if it is missing or cannot be right.
     private int peekCount() throws IOException {
-        long size = storage.exists(path) ? openFile().size() : -1;
+        long size = storage.exists(path) ? storage.size(path) : -1;
         return size < 0 || size % entryBytes != 0 ? -1 : (int) (size / entryBytes);
     }
 
@@ -133,7 +143,7 @@ final class SparseIndex {
 
     private Entry peek(int index) throws IOException {
         var entry = ByteBuffer.allocate(entryBytes);
-        openFile().read(entry, (long) index * entryBytes);
+        read(entry, (long) index * entryBytes);
         return new Entry(readKey(entry, 0), entry.getInt(keyBytes));
     }
 
@@ -205,7 +215,7 @@ final class SparseIndex {
         count = keep;
         if (written > keep) {
             written = keep;
-            openFile().truncate((long) keep * entryBytes);
+            change(file -> file.truncate((long) written * entryBytes));
             unforced = true;
         }
     }
@@ -305,7 +315,7 @@ final class SparseIndex {
         }
         int end = Math.min(low + perBlock, last + 1);
         var bytes = ByteBuffer.allocate((end - low) * entryBytes);
-        openFile().read(bytes, (long) low * entryBytes);
+        read(bytes, (long) low * entryBytes);
         return new Block(current, low, end, bytes.flip());
     }
 
@@ -329,7 +339,7 @@ final class SparseIndex {
             return current.keys[index - current.onDisk];
         }
         var entry = ByteBuffer.allocate(entryBytes);
-        openFile().read(entry, (long) index * entryBytes);
+        read(entry, (long) index * entryBytes);
         return readKey(entry, 0);
     }
 
@@ -338,7 +348,7 @@ final class SparseIndex {
             return current.values[index - current.onDisk];
         }
         var entry = ByteBuffer.allocate(entryBytes);
-        openFile().read(entry, (long) index * entryBytes);
+        read(entry, (long) index * entryBytes);
         return entry.getInt(keyBytes);
     }
 
@@ -348,8 +358,11 @@ final class SparseIndex {
 
     /// Writes what the file does not have yet; makes the file if need be.
     void write() throws IOException {
+        change(this::writeTo);
+    }
+
+    private void writeTo(LogFile target) throws IOException {
         int n = count;
-        var target = openFile();
         long expected = (long) written * entryBytes;
         if (target.size() > expected) {
             target.truncate(expected);
@@ -456,7 +469,7 @@ final class SparseIndex {
             int fromFile = Math.clamp(current.onDisk - low, 0, size);
             var bytes = ByteBuffer.allocate(fromFile * entryBytes);
             if (fromFile > 0) {
-                openFile().read(bytes, (long) low * entryBytes);
+                read(bytes, (long) low * entryBytes);
             }
             for (int i = 0; i < size; i++) {
                 block[i] = i < fromFile
@@ -488,7 +501,7 @@ final class SparseIndex {
             }
             if (!block.hasRemaining()) {
                 block.clear().limit((int) Math.min(block.capacity(), (long) (end - next) * entryBytes));
-                openFile().read(block, (long) next * entryBytes);
+                read(block, (long) next * entryBytes);
                 if (block.hasRemaining()) {
                     throw new CorruptLogException("'" + path + "' had " + end + " entries and has fewer");
                 }
@@ -507,33 +520,56 @@ final class SparseIndex {
 
     /// Whether the file still has its name, and all that was written to it.
     boolean isThere() throws IOException {
-        return !hasFile() || storage.exists(path) && storage.size(path) >= (long) written * entryBytes;
-    }
-
-    private synchronized boolean hasFile() {
-        return file != null;
+        return !hasFile || storage.exists(path) && storage.size(path) >= (long) written * entryBytes;
     }
 
     /// Keeps to the file that has the name now.
-    void hold() throws IOException {
-        openFile();
+    synchronized void hold() throws IOException {
+        if (held == null) {
+            held = storage.open(path, LogStorage.Access.CREATE);
+        }
     }
 
     void force() throws IOException {
         if (unforced) {
             // First, so that what is written meanwhile is not taken for forced.
             unforced = false;
-            openFile().force();
+            ifThere(LogStorage.Access.READ_WRITE, LogFile::force);
         }
     }
 
-    private synchronized LogFile openFile() throws IOException {
-        var open = file;
-        if (open == null) {
-            open = storage.open(path, LogStorage.Access.CREATE);
-            file = open;
+    private interface FileUse {
+        void of(LogFile file) throws IOException;
+    }
+
+    private void read(ByteBuffer target, long position) throws IOException {
+        ifThere(LogStorage.Access.READ, file -> file.read(target, position));
+    }
+
+    private void change(FileUse use) throws IOException {
+        use(LogStorage.Access.CREATE, use);
+    }
+
+    /// A file that has gone, as those of a deleted segment do under their readers, counts as an empty one.
+    private void ifThere(LogStorage.Access access, FileUse use) throws IOException {
+        try {
+            use(access, use);
+        } catch (NoSuchFileException e) {
+            LOG.debug("An index is gone file={}", path);
         }
-        return open;
+    }
+
+    private void use(LogStorage.Access access, FileUse use) throws IOException {
+        var open = held;
+        if (open != null) {
+            use.of(open);
+            return;
+        }
+        try (var file = storage.open(path, access)) {
+            hasFile = true;
+            // It may have been held meanwhile, and its name given to another one.
+            use.of(Objects.requireNonNullElse(held, file));
+        }
     }
 
     void movedTo(Path newPath) {
@@ -545,9 +581,9 @@ final class SparseIndex {
     }
 
     synchronized void close() throws IOException {
-        var open = file;
+        var open = held;
         if (open != null) {
-            file = null;
+            held = null;
             open.close();
         }
     }

@@ -40,6 +40,7 @@ record CrashCell(String name, String description, int topics, int partitions) im
                 .put(Measure.less("to the first produce", "cpu-s"), again.usage(), Usage::cpuSeconds);
         // The other broker is measured next.
         awaitQuiet(stage.clock(), again);
+        again.checkAlive();
         return findings.put(Measure.less("until it is at rest", "cpu-s"), again.usage(), Usage::cpuSeconds);
     }
 
