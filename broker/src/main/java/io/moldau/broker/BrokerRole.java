@@ -392,6 +392,7 @@ final class BrokerRole {
                                 new ScrubThread.Settings(
                                         config.get(MoldauKeys.SCRUB_BYTES_PER_SECOND),
                                         config.get(MoldauKeys.SCRUB_INTERVAL_MS)),
+                                services.time(),
                                 services.faults()));
         scrub.start();
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.scrub;
 
 import io.moldau.common.FaultHandler;
+import io.moldau.common.time.Time;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogScrubber;
 import io.moldau.log.scrub.SoundRecords;
@@ -24,6 +25,7 @@ public final class ScrubThread implements AutoCloseable {
     private final LogScrubber scrubber;
     private final SoundRecords source;
     private final Settings settings;
+    private final Time time;
     private final FaultHandler faults;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ending = lock.newCondition();
@@ -32,7 +34,12 @@ public final class ScrubThread implements AutoCloseable {
     // Under the lock.
     private boolean ended;
 
-    public ScrubThread(LogScrubber scrubber, SoundRecords source, Settings settings, FaultHandler faults) {
+    // Owned by the thread.
+    private long nextLookNanos;
+
+    public ScrubThread(LogScrubber scrubber, SoundRecords source, Settings settings, Time time, FaultHandler faults) {
+        this.time = time;
+        this.nextLookNanos = time.nanoseconds();
         this.scrubber = scrubber;
         this.source = source;
         this.settings = settings;
@@ -51,7 +58,7 @@ public final class ScrubThread implements AutoCloseable {
     private void run() {
         try {
             while (pause(0)) {
-                boolean worked = scrubber.mendNext(source, unhurried())
+                boolean worked = mendNext()
                         || settings.bytesPerSecond() > 0 && scrubber.scrubNext(paced(), settings.intervalMs());
                 if (!worked) {
                     pause(IDLE_NANOS);
@@ -62,13 +69,24 @@ public final class ScrubThread implements AutoCloseable {
         }
     }
 
+    /// A look for known damage asks every log. One before each log and each chunk would make a pass quadratic.
+    private boolean mendNext() {
+        long now = time.nanoseconds();
+        if (now - nextLookNanos < 0) {
+            return false;
+        }
+        boolean found = scrubber.mendNext(source, unhurried());
+        nextLookNanos = found ? now : now + IDLE_NANOS;
+        return found;
+    }
+
     private CleaningPace unhurried() {
         return bytes -> pause(0);
     }
 
     private CleaningPace paced() {
         return bytes -> {
-            scrubber.mendNext(source, unhurried());
+            mendNext();
             return pause(bytes * TimeUnit.SECONDS.toNanos(1) / settings.bytesPerSecond());
         };
     }
