@@ -301,7 +301,7 @@ class TransactionVerificationTest {
         assertThat(outcomes).containsExactly("0 NOT_ENOUGH_REPLICAS", "2 NOT_ENOUGH_REPLICAS");
         // A batch behind those is not told of a gap.
         produce(0, 3, 4, NEW);
-        answer(Errors.NONE);
+        assertThat(node.sent).as("questions to the coordinator").isEmpty();
         produce(0, 3, 0, NEW);
         answer(Errors.NONE);
         assertThat(outcomes.subList(2, 4)).containsExactly("4 NOT_ENOUGH_REPLICAS", "0@0");
