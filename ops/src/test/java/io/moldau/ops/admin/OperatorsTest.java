@@ -16,12 +16,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -135,6 +135,20 @@ class OperatorsTest {
         return http.send(request.build(), BodyHandlers.ofString());
     }
 
+    /// Another test may just have guessed from this address; then a password has to wait for its turn.
+    private HttpResponse<String> getInTurn(String login, String path) {
+        List<HttpResponse<String>> answers = new ArrayList<>();
+        Await.until(
+                "a password to be looked at",
+                Duration.ofSeconds(30),
+                () -> {
+                    answers.add(get(login, path));
+                    return answers.getLast().statusCode() != 429;
+                },
+                () -> login);
+        return answers.getLast();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'', /live, 200",
@@ -165,12 +179,7 @@ class OperatorsTest {
         "carol:, /api/v1/cluster, 401"
     })
     void whoMaySeeWhat(String login, String path, int status) throws Exception {
-        HttpResponse<String> answer = get(login, path);
-        // One wrong password after the other has to wait for its turn.
-        while (answer.statusCode() == 429) {
-            TimeUnit.MILLISECONDS.sleep(50);
-            answer = get(login, path);
-        }
+        HttpResponse<String> answer = getInTurn(login, path);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         if (status == 401) {
             assertThat(answer.headers().firstValue("WWW-Authenticate")).isPresent();
@@ -179,16 +188,17 @@ class OperatorsTest {
 
     @Test
     void listsHaveWhatOneMaySee() throws Exception {
-        assertThat(get("alice:of-alice", "/api/v1/topics").body())
+        assertThat(getInTurn("alice:of-alice", "/api/v1/topics").body())
                 .contains("\"orders\"")
                 .doesNotContain("salaries");
-        assertThat(get("root:of-root", "/api/v1/topics").body()).contains("\"orders\"", "\"salaries\"");
+        assertThat(getInTurn("root:of-root", "/api/v1/topics").body()).contains("\"orders\"", "\"salaries\"");
     }
 
     @Test
     void refusalsAreCountedAsAtOtherListeners() throws Exception {
         double before = metric("moldau_access_denied_total{resource=\"topic\",operation=\"read\"}");
-        assertThat(get("carol:of-carol", "/api/v1/topics/salaries/find?key=me").statusCode())
+        assertThat(getInTurn("carol:of-carol", "/api/v1/topics/salaries/find?key=me")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(metric("moldau_access_denied_total{resource=\"topic\",operation=\"read\"}"))
                 .isEqualTo(before + 1);
@@ -206,13 +216,7 @@ class OperatorsTest {
 
     @Test
     void whoIsDeletedIsOutAtOnce() throws Exception {
-        // Another test may just have guessed from this address, where nobody knows him yet.
-        Await.until(
-                "a password to be looked at",
-                Duration.ofSeconds(20),
-                () -> get("dave:of-dave", "/").statusCode() != 429,
-                () -> "");
-        assertThat(get("dave:of-dave", "/").statusCode()).isEqualTo(200);
+        assertThat(getInTurn("dave:of-dave", "/").statusCode()).isEqualTo(200);
         try (var admin = admin()) {
             admin.alterUserScramCredentials(
                             List.of(new UserScramCredentialDeletion("dave", ScramMechanism.SCRAM_SHA_256)))
@@ -224,7 +228,7 @@ class OperatorsTest {
 
     @Test
     void guessesAreSlowedAndOthersAreNot() throws Exception {
-        assertThat(get("alice:of-alice", "/").statusCode()).isEqualTo(200);
+        assertThat(getInTurn("alice:of-alice", "/").statusCode()).isEqualTo(200);
         Map<Integer, Integer> answers = new HashMap<>();
         long begin = System.nanoTime();
         for (int i = 0; i < 200; i++) {

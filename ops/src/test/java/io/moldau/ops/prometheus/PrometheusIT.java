@@ -12,7 +12,6 @@ import io.moldau.ops.clients.ClientTools;
 import io.moldau.ops.metrics.Dashboards;
 import io.moldau.ops.node.NodeProcess;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -87,6 +86,11 @@ class PrometheusIT {
             Process prometheus = start(program, cluster.nodes(), port);
             try {
                 var api = URI.create("http://127.0.0.1:" + port + "/api/v1/");
+                var ready = HttpRequest.newBuilder(api.resolve("/-/ready")).build();
+                cluster.await(
+                        "Prometheus to be ready",
+                        Duration.ofSeconds(WAIT_SECONDS),
+                        () -> client.send(ready, BodyHandlers.discarding()).statusCode() == 200);
                 use(cluster, client, api);
 
                 rulesAreEvaluated(client, api);
@@ -209,12 +213,8 @@ class PrometheusIT {
     }
 
     private static double scrapes(HttpClient client, URI api) throws IOException, InterruptedException {
-        try {
-            JsonNode counted = query(client, api, "sum(sum_over_time(up{job=\"moldau\"}[5m]))");
-            return counted.at("/data/result/0/value/1").asDouble(0);
-        } catch (ConnectException e) {
-            return 0; // it has not started yet
-        }
+        JsonNode counted = query(client, api, "sum(sum_over_time(up{job=\"moldau\"}[5m]))");
+        return counted.at("/data/result/0/value/1").asDouble(0);
     }
 
     private static void rulesAreEvaluated(HttpClient client, URI api) throws IOException, InterruptedException {
