@@ -172,7 +172,9 @@ class PrometheusIT {
             consumer.subscribe(List.of("words"));
             int partitions = 6;
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-            while (scrapes(client, api) < SCRAPES * NODES) {
+            // On a busy machine the group may not have committed anything by the last of these scrapes.
+            while (scrapes(client, api) < SCRAPES * NODES
+                    || !hasValue(query(client, api, "deriv(kafka_consumergroup_current_offset[30s])"))) {
                 assertThat(System.nanoTime()).as("Prometheus scrapes the nodes").isLessThan(deadline);
                 for (NodeHandle node : cluster.nodes()) {
                     disturb(node);
