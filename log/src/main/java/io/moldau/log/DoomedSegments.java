@@ -105,9 +105,14 @@ final class DoomedSegments {
         var first = named.peekFirst();
         nextDeletionMs = first == null ? Long.MAX_VALUE : first.deleteAtMs();
         nextMs = unnamed.isEmpty() ? nextDeletionMs : Long.MIN_VALUE;
+        environment.watchList().add(home.topicPartition());
     }
 
     // ---- the disk, without the log's lock
+
+    boolean isEmpty() {
+        return nextMs == Long.MAX_VALUE;
+    }
 
     /// Whether something is to be renamed or deleted now.
     boolean hasWork(long nowMs) {

@@ -203,6 +203,7 @@ final class LogContent {
         } catch (CorruptLogException e) {
             LOG.error("A log is refused until the next start partition={} reason={}", partition(), e.getMessage());
             refusal = String.valueOf(e.getMessage());
+            environment.watchList().add(partition());
             throw e;
         }
     }

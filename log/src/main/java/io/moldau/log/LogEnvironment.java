@@ -21,4 +21,5 @@ public record LogEnvironment(
         ScratchBuffers scratch,
         ScratchBuffers checking,
         long checkedForNanos,
-        IntSupplier producerIdExpirationMs) {}
+        IntSupplier producerIdExpirationMs,
+        WatchList watchList) {}

@@ -335,6 +335,7 @@ final class LogReader {
                         damage.what());
             }
             environment.metrics().damaged(home.topicPartition(), damage);
+            environment.watchList().add(home.topicPartition());
         }
     }
 

@@ -78,6 +78,19 @@ public final class LogSlice implements FileRecords {
         }
     }
 
+    /// Whether the segment's last byte before `end` is in the page cache.
+    public boolean isCachedBefore(long end) {
+        int size = segment == null ? 0 : segment.sizeInBytes();
+        return segment == null || size == 0 || segment.isCached(Math.min(end, size) - 1);
+    }
+
+    /// Those bytes from `from` to `end`, exclusive, that the segment has, with a reference of their own. They need not
+    /// be whole batches and are not checked, so they are not for clients.
+    public LogSlice ofSameSegment(long from, long end) {
+        long length = segment == null ? 0 : Math.min(end, segment.sizeInBytes()) - from;
+        return length <= 0 ? EMPTY : new LogSlice(segment, from, (int) length).retain();
+    }
+
     boolean isOf(LogSegment other) {
         return segment == other;
     }

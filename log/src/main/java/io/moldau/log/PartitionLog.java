@@ -144,6 +144,7 @@ public final class PartitionLog {
         content.lock();
         try {
             settings.update(newConfig);
+            environment.watchList().add(topicPartition());
         } finally {
             content.unlock();
         }
@@ -177,6 +178,14 @@ public final class PartitionLog {
     /// Why the log cannot be opened, with what to do about it; null if it could be, or nobody has tried.
     public @Nullable String refusal() {
         return content.refusal();
+    }
+
+    /// Whether it is flushed by time, has files to delete, is damaged or cannot be opened.
+    public boolean needsWatching() {
+        return config().flushMs() != Long.MAX_VALUE
+                || !doomed.isEmpty()
+                || !damages().isEmpty()
+                || refusal() != null;
     }
 
     /// Whether anything was ever written.

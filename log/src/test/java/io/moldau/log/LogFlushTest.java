@@ -34,7 +34,8 @@ class LogFlushTest {
                     new ScratchBuffers(4096),
                     new ScratchBuffers(4096),
                     Long.MAX_VALUE,
-                    () -> 1000),
+                    () -> 1000,
+                    new WatchList()),
             0);
     private LogSegment[] segments = {};
 

@@ -39,7 +39,7 @@ public final class EventLoops implements AutoCloseable {
     private static final int CHUNK_ORDER = 9;
 
     private static final int SMALL_CACHE = 256;
-    private static final int NORMAL_CACHE = 64;
+    private static final int NORMAL_CACHE = 4;
 
     private final Time time;
     private final EventLoopGroup group;

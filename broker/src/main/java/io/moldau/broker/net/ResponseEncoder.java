@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.request.Sendfile;
 import io.moldau.common.Errors;
 import io.moldau.wire.message.SaslAuthenticateResponseData;
 import io.moldau.wire.netty.ByteBufRecords;
@@ -34,14 +35,6 @@ final class ResponseEncoder implements Writable {
 
     /// Up to here copying is cheaper than one more element in a gathering write.
     private static final int COPY_BYTES = 1024;
-
-    /// From here on a file region is sent by the kernel; below, reading it first costs less CPU than a second
-    /// system call.
-    private static final int SENDFILE_BYTES = 48 * 1024;
-
-    /// So much of a response may be read from files into memory; the rest goes by sendfile, however small the
-    /// pieces.
-    private static final int LOADED_BYTES = 256 * 1024;
 
     private static final int INITIAL_BYTES = 256;
 
@@ -217,7 +210,7 @@ final class ResponseEncoder implements Writable {
 
     private void writeFile(FileRecords records) {
         int size = records.sizeInBytes();
-        if (size > SENDFILE_BYTES || (size > COPY_BYTES && loaded + size > LOADED_BYTES)) {
+        if (size > COPY_BYTES && Sendfile.isBetter(size, loaded)) {
             cut();
             parts.add(new RecordsRegion(records));
             hasRegions = true;

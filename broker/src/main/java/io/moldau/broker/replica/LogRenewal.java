@@ -64,7 +64,7 @@ public final class LogRenewal {
 
     /// Goes one step on with each such replica.
     public void look() {
-        for (PartitionLog log : logs.logs()) {
+        for (PartitionLog log : logs.watchedLogs()) {
             if (log.refusal() != null) {
                 renew(log);
             }

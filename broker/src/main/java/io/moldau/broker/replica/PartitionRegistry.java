@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final Partition.Services services;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
+
+    /// Those of them that this node leads for other replicas.
+    private final Set<TopicPartition> followed = ConcurrentHashMap.newKeySet();
 
     /// [#PartitionRegistry(int, LogDirs, Supplier, Time, TailCache, FaultHandler, Replication)] for
     /// partitions with one
@@ -184,8 +188,8 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Has every leader look at its followers: who lags too long, and who may join the ISR.
     public void checkFollowers() {
-        for (HostedPartition partition : hosted.values()) {
-            if (partition instanceof HostedPartition.Online(Partition it)) {
+        for (TopicPartition partition : followed) {
+            if (hosted.get(partition) instanceof HostedPartition.Online(Partition it)) {
                 it.checkFollowers();
             }
         }
@@ -197,12 +201,16 @@ public final class PartitionRegistry implements AutoCloseable {
         Partition partition = open(id, registration, settings);
         if (partition != null) {
             partition.becomeLeader(registration, settings);
+            if (registration.replicas().size() > 1) {
+                followed.add(id.topicPartition());
+            }
         }
     }
 
     void becomeFollower(TopicIdPartition id, PartitionRegistration registration, TopicSettings settings) {
         Partition partition = open(id, registration, settings);
         if (partition != null) {
+            followed.remove(id.topicPartition());
             partition.becomeFollower(registration, settings);
         }
     }
@@ -283,6 +291,7 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     void delete(TopicPartition partition) {
+        followed.remove(partition);
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);

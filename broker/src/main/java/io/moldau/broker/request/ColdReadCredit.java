@@ -27,18 +27,16 @@ public final class ColdReadCredit {
         return true;
     }
 
-    /// A single byte was read. If that had to wait for the disk, so will the bytes around it.
-    public void probed(long nanos) {
-        if (nanos > ALWAYS_FAST_NANOS) {
-            measured(0, nanos);
-        }
+    /// Records were found to be on the disk.
+    public synchronized void revoke() {
+        fastInARow = 0;
+        granted = 0;
     }
 
     /// A read was done, wherever.
     public synchronized void measured(long bytes, long nanos) {
         if (nanos > ALWAYS_FAST_NANOS + bytes * 1000 / FAST_BYTES_PER_MICROSECOND) {
-            fastInARow = 0;
-            granted = 0;
+            revoke();
             return;
         }
         if (++fastInARow >= FAST_READS_NEEDED && granted == 0) {

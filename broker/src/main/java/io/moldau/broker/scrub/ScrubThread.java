@@ -69,7 +69,7 @@ public final class ScrubThread implements AutoCloseable {
         }
     }
 
-    /// A look for known damage asks every log. One before each log and each chunk would make a pass quadratic.
+    /// Any number of logs may be watched. A look at them before each log and each chunk would make a pass quadratic.
     private boolean mendNext() {
         long now = time.nanoseconds();
         if (now - nextLookNanos < 0) {

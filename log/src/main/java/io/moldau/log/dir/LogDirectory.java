@@ -375,7 +375,7 @@ final class LogDirectory implements LogJournal {
 
     // ---- upkeep
 
-    /// Writes down the state of every log that has changed.
+    /// Writes down the state of those of these logs that are here and have changed.
     void save(Iterable<PartitionLog> logs) {
         if (!isOnline()) {
             return;

@@ -10,6 +10,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogEnvironment;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.WatchList;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
@@ -138,7 +139,8 @@ public final class LogDirs implements AutoCloseable {
                 new ScratchBuffers(HEADER_BYTES),
                 new ScratchBuffers(CHECK_BYTES),
                 TimeUnit.MILLISECONDS.toNanos(config.readCheckIntervalMs()),
-                config.producerIdExpirationMs());
+                config.producerIdExpirationMs(),
+                new WatchList());
         var dirs = new LogDirs(environment, config);
         IOException failure = null;
         for (var path : directories) {
@@ -283,7 +285,9 @@ public final class LogDirs implements AutoCloseable {
                     partition.topicId());
             delete(partition.topicPartition());
         }
-        return logs.computeIfAbsent(partition.topicPartition(), key -> create(partition, logConfig));
+        var made = logs.computeIfAbsent(partition.topicPartition(), key -> create(partition, logConfig));
+        environment.watchList().add(partition.topicPartition());
+        return made;
     }
 
     private PartitionLog create(TopicIdPartition partition, LogConfig logConfig) {
@@ -374,6 +378,7 @@ public final class LogDirs implements AutoCloseable {
             } catch (ApiException e) {
                 // Not even room for the note that it goes: it is still here, and goes when there is some.
                 logs.putIfAbsent(partition, log);
+                environment.watchList().add(partition);
                 throw e;
             }
         }
@@ -445,6 +450,11 @@ public final class LogDirs implements AutoCloseable {
     /// A live view.
     public Collection<PartitionLog> logs() {
         return Collections.unmodifiableCollection(logs.values());
+    }
+
+    /// The logs that [need watching][PartitionLog#needsWatching]. Costs nothing for the others.
+    public List<PartitionLog> watchedLogs() {
+        return environment.watchList().current(logs::get);
     }
 
     public List<LogDirState> directories() {
@@ -536,7 +546,7 @@ public final class LogDirs implements AutoCloseable {
     }
 
     void saveChanged() {
-        eachUnlessFull(directory -> directory.save(logsIn(directory)));
+        eachUnlessFull(directory -> directory.save(logs.values()));
     }
 
     void writeOffsetCheckpoints() {

@@ -50,7 +50,7 @@ public final class LogMaintenance {
     public void runOnce(long nowMs) {
         dirs.recovery().report();
         attempt(dirs::flushRolled);
-        for (var log : dirs.logs()) {
+        for (var log : dirs.watchedLogs()) {
             if (log.flushIsDue(nowMs)) {
                 attempt(log::flush);
             }
@@ -78,8 +78,9 @@ public final class LogMaintenance {
     /// Deletions make the disk busy, and whoever else wants something of it slow; and they keep
     /// this thread from what else is due. So they get a share of the time.
     private void deleteDoomed(long nowMs) {
-        var doomed =
-                dirs.logs().stream().filter(log -> log.hasDoomedFiles(ANY_TIME)).toList();
+        var doomed = dirs.watchedLogs().stream()
+                .filter(log -> log.hasDoomedFiles(ANY_TIME))
+                .toList();
         // More is let go of than is deleted: what else is due can wait a little, a full disk cannot.
         boolean late = doomed.stream().anyMatch(log -> log.hasOverdueFiles(nowMs - LATE_MS));
         long until = time.nanoseconds() + (late ? LATE_DELETING_NANOS : DELETING_NANOS);

@@ -59,7 +59,7 @@ public final class LogScrubber {
     public boolean mendNext(SoundRecords source, CleaningPace pace) {
         tell();
         long nowMs = time.milliseconds();
-        for (var log : dirs.logs()) {
+        for (var log : dirs.watchedLogs()) {
             var partition = log.topicPartition();
             if (log.damages().isEmpty()) {
                 continue;
@@ -84,7 +84,7 @@ public final class LogScrubber {
     private void tell() {
         int places = 0;
         int hopeless = 0;
-        for (var log : dirs.logs()) {
+        for (var log : dirs.watchedLogs()) {
             for (var damage : log.damages()) {
                 places++;
                 hopeless += damage.hopeless() ? 1 : 0;

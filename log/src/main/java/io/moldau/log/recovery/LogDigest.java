@@ -40,15 +40,14 @@ public record LogDigest(
         }
         var counted = from(segments, view.logStartOffset());
         var active = segments.getLast();
-        int position = active.lastBatchPosition();
         return new LogDigest(
                 epochs,
                 view.logStartOffset(),
                 aborted(counted, Long.MAX_VALUE),
                 sealed(counted, active.baseOffset()),
                 active.baseOffset(),
-                position,
-                position < 0 ? 0 : active.crcAt(position, scratch));
+                active.lastBatchPosition(),
+                active.lastBatchCrc(scratch));
     }
 
     /// The segments from the one that holds the offset.

@@ -48,6 +48,9 @@ public final class LogSegment {
     private long firstBatchTimestamp = -1;
     private int bytesSinceIndexEntry;
     private int lastBatchPosition = -1;
+    // The checksum of the batch that was appended last, and where that begins; -1 if it is not known.
+    private int appendedCrc;
+    private int appendedPosition = -1;
     // Behind the last batch that is in the indexes.
     private long nextOffset;
     // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
@@ -263,6 +266,8 @@ public final class LogSegment {
                 position,
                 batch.sizeInBytes(),
                 indexIntervalBytes);
+        appendedCrc = (int) batch.crc();
+        appendedPosition = position;
     }
 
     /// The same with what is needed of the batch.
@@ -272,6 +277,7 @@ public final class LogSegment {
             firstBatchTimestamp = timestamp;
         }
         lastBatchPosition = position;
+        appendedPosition = -1;
         if (timestamp > maxTimestamp) {
             offsetOfMaxTimestamp = lastOffset;
             maxTimestamp = timestamp;
@@ -652,6 +658,16 @@ public final class LogSegment {
         return -1;
     }
 
+    /// Whether that byte of the records is known to be in the page cache.
+    public boolean isCached(long position) {
+        try {
+            return storage.isCached(path(), position);
+        } catch (IOException e) {
+            // The file was renamed or cut just now. To take it for cold costs no more than a read.
+            return false;
+        }
+    }
+
     /// For looking at batches of this segment.
     public BatchHeader headers(ByteBuffer scratch) {
         return new BatchHeader(file, scratch);
@@ -683,6 +699,14 @@ public final class LogSegment {
     /// Where the last batch begins, -1 if there is none. Of the segment that is written to.
     public int lastBatchPosition() {
         return lastBatchPosition;
+    }
+
+    /// The checksum of the batch at [#lastBatchPosition], 0 if there is none.
+    public int lastBatchCrc(ByteBuffer scratch) throws IOException {
+        if (lastBatchPosition < 0) {
+            return 0;
+        }
+        return lastBatchPosition == appendedPosition ? appendedCrc : crcAt(lastBatchPosition, scratch);
     }
 
     /// The checksum in the header of the batch at `position`, 0 if none begins there.

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,11 @@ final class SparseIndex {
 
     // Entries [0, onDisk) are only in the file; the arrays hold those from there on. Replaced as a whole.
     private record Entries(int onDisk, long[] keys, int[] values) {
-        static final Entries NONE = new Entries(0, new long[0], new int[0]);
+        static final Entries NONE = inFile(0);
+
+        static Entries inFile(int count) {
+            return new Entries(count, new long[0], new int[0]);
+        }
     }
 
     private volatile Entries entries = Entries.NONE;
@@ -99,7 +104,7 @@ final class SparseIndex {
             key = nextKey;
             value = nextValue;
         }
-        entries = new Entries(size, new long[0], new int[0]);
+        entries = Entries.inFile(size);
         written = size;
         lastKey = key;
         lastValue = Math.max(value, 0);
@@ -118,33 +123,15 @@ final class SparseIndex {
     @Nullable
     Entry peekLast() throws IOException {
         int n = peekCount();
-        return n <= 0 ? null : peek(n - 1);
+        return n <= 0 ? null : entryAt(Entries.inFile(n), n - 1);
     }
 
     /// The last entry in the file whose key is at most `key`, without loading the rest. To be
     /// verified by who asks.
     @Nullable
     Entry peekFloor(long key) throws IOException {
-        int low = 0;
-        int high = peekCount() - 1;
-        Entry found = null;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            var entry = peek(middle);
-            if (entry.key() <= key) {
-                found = entry;
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return found;
-    }
-
-    private Entry peek(int index) throws IOException {
-        var entry = ByteBuffer.allocate(entryBytes);
-        read(entry, (long) index * entryBytes);
-        return new Entry(readKey(entry, 0), entry.getInt(keyBytes));
+        int n = peekCount();
+        return n <= 0 ? null : floorEntry(Entries.inFile(n), n, key);
     }
 
     /// Forgets every entry; the file is emptied by the next [#write].
@@ -197,8 +184,10 @@ final class SparseIndex {
     /// offset is below it: both times that is the value column.
     void truncateToValuesBelow(int bound) throws IOException {
         int keep = count;
-        while (keep > 0 && valueAt(entries, keep - 1) >= bound) {
-            keep--;
+        try (var search = new Search(entries)) {
+            while (keep > 0 && search.at(keep - 1).value() >= bound) {
+                keep--;
+            }
         }
         if (keep == count) {
             return;
@@ -210,8 +199,9 @@ final class SparseIndex {
                 Math.min(current.onDisk, keep),
                 Arrays.copyOf(current.keys, inMemory),
                 Arrays.copyOf(current.values, inMemory));
-        lastKey = keep == 0 ? -1 : keyAt(entries, keep - 1);
-        lastValue = keep == 0 ? 0 : valueAt(entries, keep - 1);
+        var last = keep == 0 ? new Entry(-1, 0) : entryAt(entries, keep - 1);
+        lastKey = last.key();
+        lastValue = last.value();
         count = keep;
         if (written > keep) {
             written = keep;
@@ -223,10 +213,10 @@ final class SparseIndex {
     /// The value of the last entry whose key is at most `key`, or `otherwise` if there is none.
     int floor(long key, int otherwise) throws IOException {
         var current = entries;
-        int n = Math.min(count, current.onDisk + current.keys.length);
+        int n = countIn(current);
         int low = 0;
         int high = n - 1;
-        if (n > current.onDisk && (current.onDisk == 0 || keyAt(current, current.onDisk) <= key)) {
+        if (n > current.onDisk && (current.onDisk == 0 || current.keys[0] <= key)) {
             low = current.onDisk;
         } else if (current.onDisk > 0) {
             high = Math.min(high, current.onDisk - 1);
@@ -252,35 +242,25 @@ final class SparseIndex {
     @Nullable
     Entry floorEntry(long key) throws IOException {
         var current = entries;
-        int low = 0;
-        int high = Math.min(count, current.onDisk + current.keys.length) - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (keyAt(current, middle) <= key) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
+        return floorEntry(current, countIn(current), key);
+    }
+
+    private @Nullable Entry floorEntry(Entries current, int n, long key) throws IOException {
+        try (var search = new Search(current)) {
+            int behind = search.first(n, entry -> entry.key() > key);
+            return behind == 0 ? null : search.at(behind - 1);
         }
-        return high < 0 ? null : new Entry(keyAt(current, high), valueAt(current, high));
     }
 
     /// The first entry whose value is above `value`, null if there is none; as [#floorEntry].
     @Nullable
     Entry firstEntryWithValueAbove(int value) throws IOException {
         var current = entries;
-        int n = Math.min(count, current.onDisk + current.keys.length);
-        int low = 0;
-        int high = n - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (valueAt(current, middle) <= value) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
+        int n = countIn(current);
+        try (var search = new Search(current)) {
+            int found = search.first(n, entry -> entry.value() > value);
+            return found == n ? null : search.at(found);
         }
-        return low >= n ? null : new Entry(keyAt(current, low), valueAt(current, low));
     }
 
     /// Who reads a log in order finds the entry in the block of the look-up before, as a rule.
@@ -303,20 +283,20 @@ final class SparseIndex {
     /// A block that has the key's floor in its first half.
     private Block readBlock(Entries current, int last, long key) throws IOException {
         int perBlock = READ_BLOCK / entryBytes;
-        int low = 0;
-        int high = last;
-        while (high - low >= perBlock / 2) {
-            int middle = (low + high) >>> 1;
-            if (keyAt(current, middle) <= key) {
-                low = middle;
-            } else {
-                high = middle - 1;
+        try (var search = new Search(current)) {
+            int low = 0;
+            int high = last;
+            while (high - low >= perBlock / 2) {
+                int middle = (low + high) >>> 1;
+                if (search.at(middle).key() <= key) {
+                    low = middle;
+                } else {
+                    high = middle - 1;
+                }
             }
+            int end = Math.min(low + perBlock, last + 1);
+            return new Block(current, low, end, search.read(low, end - low).flip());
         }
-        int end = Math.min(low + perBlock, last + 1);
-        var bytes = ByteBuffer.allocate((end - low) * entryBytes);
-        read(bytes, (long) low * entryBytes);
-        return new Block(current, low, end, bytes.flip());
     }
 
     /// The last of these entries whose key is at most `key`, -1 if there is none.
@@ -334,22 +314,81 @@ final class SparseIndex {
         return high;
     }
 
-    private long keyAt(Entries current, int index) throws IOException {
-        if (index >= current.onDisk) {
-            return current.keys[index - current.onDisk];
-        }
-        var entry = ByteBuffer.allocate(entryBytes);
-        read(entry, (long) index * entryBytes);
-        return readKey(entry, 0);
+    private int countIn(Entries current) {
+        return Math.min(count, current.keys.length + current.onDisk);
     }
 
-    private int valueAt(Entries current, int index) throws IOException {
-        if (index >= current.onDisk) {
-            return current.values[index - current.onDisk];
+    private Entry entryAt(Entries current, int index) throws IOException {
+        try (var search = new Search(current)) {
+            return search.at(index);
         }
-        var entry = ByteBuffer.allocate(entryBytes);
-        read(entry, (long) index * entryBytes);
-        return entry.getInt(keyBytes);
+    }
+
+    /// Several looks at entries, for all of which the file is opened once at most. For one thread.
+    private final class Search implements AutoCloseable {
+
+        private final Entries of;
+        private @Nullable LogFile opened;
+
+        Search(Entries of) {
+            this.of = of;
+        }
+
+        /// The first of `n` entries from which on the test holds, `n` if there is none.
+        int first(int n, Predicate<Entry> test) throws IOException {
+            int low = 0;
+            int high = n;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (test.test(at(middle))) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            return low;
+        }
+
+        Entry at(int index) throws IOException {
+            if (index >= of.onDisk) {
+                return new Entry(of.keys[index - of.onDisk], of.values[index - of.onDisk]);
+            }
+            var entry = read(index, 1);
+            return new Entry(readKey(entry, 0), entry.getInt(keyBytes));
+        }
+
+        /// So many entries of the file, up to the buffer's position. A file that has gone has none.
+        ByteBuffer read(int first, int n) throws IOException {
+            var bytes = ByteBuffer.allocate(n * entryBytes);
+            try {
+                if (n > 0) {
+                    file().read(bytes, (long) first * entryBytes);
+                }
+            } catch (NoSuchFileException e) {
+                LOG.debug("An index is gone file={}", path);
+            }
+            return bytes;
+        }
+
+        private LogFile file() throws IOException {
+            var open = held;
+            if (open != null) {
+                return open;
+            }
+            if (opened == null) {
+                opened = storage.open(path, LogStorage.Access.READ);
+                hasFile = true;
+            }
+            // It may have been held meanwhile, and its name given to another one.
+            return Objects.requireNonNullElse(held, opened);
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (opened != null) {
+                opened.close();
+            }
+        }
     }
 
     private long readKey(ByteBuffer buffer, int at) {
@@ -415,7 +454,7 @@ final class SparseIndex {
     /// Leaves the entries to the file; for a segment that will not grow any more. [#write] came first.
     void releaseMemory() {
         if (written == count) {
-            entries = new Entries(count, new long[0], new int[0]);
+            entries = Entries.inFile(count);
         }
     }
 
@@ -452,31 +491,21 @@ final class SparseIndex {
 
         private void load(int value) throws IOException {
             var current = entries;
-            int n = Math.min(count, current.onDisk + current.keys.length);
-            int low = 0;
-            int high = n;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (valueAt(current, middle) < value) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
+            int n = countIn(current);
+            try (var search = new Search(current)) {
+                int low = search.first(n, entry -> entry.value() >= value);
+                int size = Math.min(BLOCK, n - low);
+                block = new Entry[size];
+                at = 0;
+                int fromFile = Math.clamp(current.onDisk - low, 0, size);
+                var bytes = search.read(low, fromFile);
+                for (int i = 0; i < size; i++) {
+                    block[i] = i < fromFile
+                            ? new Entry(readKey(bytes, i * entryBytes), bytes.getInt(i * entryBytes + keyBytes))
+                            : search.at(low + i);
                 }
+                knownUpTo = size < BLOCK ? Integer.MAX_VALUE : block[size - 1].value();
             }
-            int size = Math.min(BLOCK, n - low);
-            block = new Entry[size];
-            at = 0;
-            int fromFile = Math.clamp(current.onDisk - low, 0, size);
-            var bytes = ByteBuffer.allocate(fromFile * entryBytes);
-            if (fromFile > 0) {
-                read(bytes, (long) low * entryBytes);
-            }
-            for (int i = 0; i < size; i++) {
-                block[i] = i < fromFile
-                        ? new Entry(readKey(bytes, i * entryBytes), bytes.getInt(i * entryBytes + keyBytes))
-                        : new Entry(keyAt(current, low + i), valueAt(current, low + i));
-            }
-            knownUpTo = size < BLOCK ? Integer.MAX_VALUE : block[size - 1].value();
         }
     }
 

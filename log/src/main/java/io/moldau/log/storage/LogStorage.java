@@ -36,6 +36,11 @@ public interface LogStorage {
 
     long lastModifiedMs(Path path) throws IOException;
 
+    /// Whether the byte can be read without waiting for a disk. Reads nothing.
+    default boolean isCached(Path path, long position) throws IOException {
+        return true;
+    }
+
     void createDirectories(Path directory) throws IOException;
 
     /// Replaces `to` if it exists, atomically.

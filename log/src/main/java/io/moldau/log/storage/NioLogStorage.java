@@ -2,6 +2,7 @@ package io.moldau.log.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -82,6 +83,16 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public long lastModifiedMs(Path path) throws IOException {
         return Files.getLastModifiedTime(path).toMillis();
+    }
+
+    @Override
+    public boolean isCached(Path path, long position) throws IOException {
+        // Not by a channel that may write: that would lengthen a file which has been cut meanwhile.
+        try (var channel = FileChannel.open(path, StandardOpenOption.READ);
+                var arena = Arena.ofConfined()) {
+            return channel.map(FileChannel.MapMode.READ_ONLY, position, 1, arena)
+                    .isLoaded();
+        }
     }
 
     @Override

@@ -74,7 +74,7 @@ class RequestCostIT {
             meter.check("produce of 100 bytes", new Limit(4.3, 6_000), number -> produce(client, 100));
             meter.check("produce of 16 KiB", new Limit(4.3, 6_000), number -> produce(client, 16 * 1024));
             meter.check("fetch of 16 KiB", new Limit(5.9, 6_000), number -> fetch(client, number, 16 * 1024));
-            meter.check("fetch of 200 KiB", new Limit(9.9, 6_000), number -> fetch(client, number, 200 * 1024));
+            meter.check("fetch of 200 KiB", new Limit(8.9, 6_000), number -> fetch(client, number, 200 * 1024));
         }
     }
 
@@ -86,8 +86,7 @@ class RequestCostIT {
             }
             double allocated = allocated();
             // A node that has to wait for a processor takes its reads for slow ones, and does more of its upkeep for
-            // each
-            // request. What a change adds to every request shows in the cheapest stretch as well.
+            // each request. What a change adds to every request shows in the cheapest stretch as well.
             List<Map<Kind, Double>> stretches = new ArrayList<>();
             for (int first = 0; first < REQUESTS; first += STRETCH) {
                 stretches.add(callsOfEach(work, first));

@@ -42,8 +42,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             int maxBytes,
             ReadReplicas readReplicas) {
         this.sessions = sessions;
-        this.services =
-                new PendingFetch.Services(partitions, sessions, readers, new FileReads(memory), time, readReplicas);
+        this.services = new PendingFetch.Services(
+                partitions, sessions, readers, new FileReads(memory), new ReadAhead(readers), time, readReplicas);
         this.maxBytes = maxBytes;
     }
 

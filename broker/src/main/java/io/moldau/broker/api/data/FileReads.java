@@ -2,7 +2,7 @@ package io.moldau.broker.api.data;
 
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.RecordParts;
-import io.moldau.log.storage.ScratchBuffers;
+import io.moldau.broker.request.Sendfile;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.RecordBytes;
@@ -16,17 +16,10 @@ import java.nio.ByteBuffer;
 /// none is expected.
 final class FileReads {
 
-    /// Larger regions leave by sendfile.
-    private static final int LOAD_BYTES = 48 * 1024;
-
-    /// So much of one response is read into memory.
-    private static final int LOADED_BYTES = 256 * 1024;
-
     /// The system's null device.
     private static final File NOWHERE = ProcessBuilder.Redirect.DISCARD.file();
 
     private final MemorySource memory;
-    private final ScratchBuffers oneByte = new ScratchBuffers(1);
 
     FileReads(MemorySource memory) {
         this.memory = memory;
@@ -37,7 +30,7 @@ final class FileReads {
     /// @param loaded bytes of the same response that are in memory already
     RecordBytes inMemoryIfFew(RecordBytes records, long loaded) throws IOException {
         int size = records.sizeInBytes();
-        return size == 0 || size > LOAD_BYTES || loaded + size > LOADED_BYTES ? records : inMemory(records);
+        return size == 0 || Sendfile.isBetter(size, loaded) ? records : inMemory(records);
     }
 
     /// The same records in memory, however many. Takes over the reference.
@@ -83,11 +76,6 @@ final class FileReads {
                 at += sent;
             }
         }
-    }
-
-    /// Reads the region's last byte. How long that takes tells whether the region is in the page cache.
-    void probe(FileRecords file) throws IOException {
-        file.channel().read(oneByte.get().clear(), file.position() + file.sizeInBytes() - 1);
     }
 
     /// Gives records back that are not sent after all.

@@ -12,6 +12,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.Time;
+import io.moldau.log.LogSlice;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.FetchResponseData.EpochEndOffset;
@@ -19,11 +20,11 @@ import io.moldau.wire.message.FetchResponseData.FetchableTopicResponse;
 import io.moldau.wire.message.FetchResponseData.LeaderIdAndEpoch;
 import io.moldau.wire.message.FetchResponseData.NodeEndpoint;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
-import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +49,7 @@ final class PendingFetch implements Runnable {
             FetchSessions sessions,
             Executor readers,
             FileReads files,
+            ReadAhead readAhead,
             Time time,
             ReadReplicas readReplicas) {}
 
@@ -129,6 +131,9 @@ final class PendingFetch implements Runnable {
 
     /// Owned by the event loop.
     private @Nullable Deadline deadline;
+
+    /// What the disk has to bring before the answer is sent. Owned by whoever runs.
+    private @Nullable CompletableFuture<?> loading;
 
     PendingFetch(Services services, RequestContext context, FetchSession session, Terms terms) {
         this.services = services;
@@ -212,14 +217,21 @@ final class PendingFetch implements Runnable {
             }
             if (response != null) {
                 state.set(DONE);
-                FetchResponseData answer = response;
-                onEventLoop(() -> answer(answer));
+                answerWhenLoaded(response);
                 return;
             }
             state.set(WAITING);
             // What changed, or ended the wait, while this still ran could not take it back from WAITING.
         } while ((session.hasChanges() || over) && state.compareAndSet(WAITING, RUNNING));
         onEventLoop(this::arm);
+    }
+
+    private void answerWhenLoaded(FetchResponseData response) {
+        if (loading == null) {
+            onEventLoop(() -> answer(response));
+        } else {
+            loading.whenComplete((_, _) -> context.executor().execute(() -> answer(response)));
+        }
     }
 
     private void onEventLoop(Runnable task) {
@@ -358,7 +370,7 @@ final class PendingFetch implements Runnable {
         }
         try {
             RecordBytes ready = services.files().inMemoryIfFew(data.records(), before);
-            if (ready instanceof FileRecords region && region.sizeInBytes() > 0) {
+            if (ready instanceof LogSlice region && region.sizeInBytes() > 0) {
                 prepareToSend(region);
             }
             context.coldReads().measured(ready.sizeInBytes(), services.time().nanoseconds() - startNanos);
@@ -375,15 +387,16 @@ final class PendingFetch implements Runnable {
     }
 
     /// The event loop sends the region, and must not wait for the disk then. Releases it if that fails.
-    private void prepareToSend(FileRecords region) throws IOException {
-        try {
-            if (context.inExecutor()) {
-                long startNanos = services.time().nanoseconds();
-                services.files().probe(region);
-                context.coldReads().probed(services.time().nanoseconds() - startNanos);
-            } else {
-                FileReads.prefetch(region);
+    private void prepareToSend(LogSlice region) throws IOException {
+        if (context.inExecutor()) {
+            var load = services.readAhead().prepare(region, session.size(), context.coldReads()::revoke);
+            if (load != null) {
+                loading = loading == null ? load : CompletableFuture.allOf(loading, load);
             }
+            return;
+        }
+        try {
+            FileReads.prefetch(region);
         } catch (IOException e) {
             region.release();
             throw e;

@@ -43,18 +43,6 @@ class ColdReadsTest {
     }
 
     @Test
-    void oneByteThatCameFromTheDiskTakesTheCredit() {
-        var credit = new ColdReadCredit();
-        for (int i = 0; i < 4; i++) {
-            credit.measured(MIB, 100_000);
-        }
-        credit.probed(2_000);
-        assertThat(credit.spend()).isTrue();
-        credit.probed(90_000);
-        assertThat(credit.spend()).isFalse();
-    }
-
-    @Test
     @EnabledOnOs(OS.LINUX)
     void aPrefetchLoadsEveryPageOfItsRegion(@TempDir Path folder) throws Exception {
         Path file = Files.write(folder.resolve("segment"), new byte[(int) (8 * MIB)]);

@@ -1,7 +1,6 @@
 package io.moldau.ops.bench.cell;
 
 import io.moldau.ops.bench.load.Asker;
-import io.moldau.ops.bench.load.Clock;
 import io.moldau.ops.bench.node.BenchNode;
 import io.moldau.ops.bench.node.NodePlan;
 import io.moldau.ops.bench.node.Stage;
@@ -18,9 +17,7 @@ record CrashCell(String name, String description, int topics, int partitions) im
 
     private static final int AT_ONCE = 100;
     private static final String PREFIX = "r-";
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final double QUIET_CPU_SECONDS = 0.15;
-    private static final int LOOKS = 60;
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(60);
 
     @Override
     public Findings measure(Stage stage) throws IOException, InterruptedException {
@@ -30,7 +27,8 @@ record CrashCell(String name, String description, int topics, int partitions) im
         Optional<BenchNode> left = stage.leftRunning();
         BenchNode node = left.isPresent() ? left.get() : startWith(stage, names);
         names.forEach(topic -> stage.firstProduce(node, topic, partitions));
-        awaitQuiet(stage.clock(), node);
+        // Work that the node put off would be lost in the crash.
+        node.awaitRest(LONGEST_WAIT);
         var findings = new Findings()
                 .put(Measure.less("resident memory before", "MB"), node.usage(), it -> it.residentBytes() / 1e6);
 
@@ -39,7 +37,7 @@ record CrashCell(String name, String description, int topics, int partitions) im
         findings.put(Measure.less("to the first produce", "s"), stage.clock().secondsSince(again.startedNanos()))
                 .put(Measure.less("to the first produce", "cpu-s"), again.usage(), Usage::cpuSeconds);
         // The other broker is measured next.
-        awaitQuiet(stage.clock(), again);
+        again.awaitRest(LONGEST_WAIT);
         again.checkAlive();
         return findings.put(Measure.less("until it is at rest", "cpu-s"), again.usage(), Usage::cpuSeconds);
     }
@@ -53,20 +51,5 @@ record CrashCell(String name, String description, int topics, int partitions) im
             asker.create(names.subList(from, Math.min(names.size(), from + AT_ONCE)), partitions, 1, Map.of());
         }
         return node;
-    }
-
-    /// Work that the node put off would be lost in the crash.
-    private static void awaitQuiet(Clock clock, BenchNode node) {
-        Optional<Usage> before = node.usage();
-        for (int i = 0; i < LOOKS; i++) {
-            clock.pause(LOOK);
-            Optional<Usage> now = node.usage();
-            if (now.isEmpty()
-                    || before.isEmpty()
-                    || now.get().since(before.get()).cpuSeconds() < QUIET_CPU_SECONDS) {
-                return;
-            }
-            before = now;
-        }
     }
 }

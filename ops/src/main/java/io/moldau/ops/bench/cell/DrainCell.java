@@ -50,6 +50,7 @@ public record DrainCell(
         var drain = new Drain(target.asker(), target.dialer(), stage.clock());
         if (target.node().isFirst("read " + load)) {
             read(drain, load, WARM_UP_TIMES);
+            stage.letCompile(target.node());
         }
         return drain;
     }

@@ -23,7 +23,14 @@ import org.HdrHistogram.Histogram;
 /// @param beside what else the node gets meanwhile
 record LatencyCell(String name, String description, ProduceLoad load, Optional<ProduceLoad> beside) implements Cell {
 
-    private static final Duration WARM_UP = Duration.ofSeconds(2);
+    private static final long WARM_UP_RECORDS = 20_000;
+
+    /// Slow enough that the consumer waits for most records, as it does when it is measured.
+    private static final double WARM_UP_RATE = 2_000;
+
+    /// Before every round, for new connections to settle.
+    private static final Duration LEAD_IN = Duration.ofMillis(500);
+
     private static final Duration ARRIVE = Duration.ofSeconds(30);
 
     @Override
@@ -31,10 +38,17 @@ record LatencyCell(String name, String description, ProduceLoad load, Optional<P
         Target target = stage.shared();
         var producing = new Producing(target.asker(), target.dialer(), stage.clock());
         Topic topic = target.asker().ready(stage.clock(), load.topic(), 1, 1, Map.of());
+        if (target.node().isFirst("warm " + load.topic())) {
+            try (var _ = Tail.start(topic, FetchLoad.of(load.topic()), target.dialer(), stage.clock(), true)) {
+                producing.runStamped(load.requestsPerSecond(WARM_UP_RATE), Amount.of(stage.scaled(WARM_UP_RECORDS)));
+            }
+            stage.letCompile(target.node());
+        }
+        stage.touchMemoryFor(beside.orElse(load));
         if (beside.isEmpty()) {
             return measure(stage, target, producing, topic);
         }
-        Duration all = WARM_UP.multipliedBy(2).plus(stage.time());
+        Duration all = LEAD_IN.multipliedBy(2).plus(stage.time());
         var noise = new FutureTask<>(
                 () -> new Producing(target.asker(), target.dialer(), stage.clock()).run(beside.get(), Amount.of(all)));
         Thread.ofPlatform().daemon().name("moldau-bench-beside").start(noise);
@@ -50,7 +64,7 @@ record LatencyCell(String name, String description, ProduceLoad load, Optional<P
     private Findings measure(Stage stage, Target target, Producing producing, Topic topic)
             throws IOException, InterruptedException {
         try (var tail = Tail.start(topic, FetchLoad.of(load.topic()), target.dialer(), stage.clock(), true)) {
-            producing.runStamped(load, Amount.of(WARM_UP));
+            producing.runStamped(load, Amount.of(LEAD_IN));
             tail.measure();
             var metered = Metered.of(target.node(), () -> {
                 Sent sent = producing.runStamped(load, Amount.of(stage.time()));

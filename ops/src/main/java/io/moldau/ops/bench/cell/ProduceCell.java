@@ -26,7 +26,9 @@ record ProduceCell(String name, String description, Via via, ProduceLoad load, l
         var producing = new Producing(target.asker(), target.dialer(), stage.clock());
         if (target.node().isFirst("warm " + load.topic() + load.acks() + load.idempotent())) {
             producing.run(load.unthrottled(), Amount.of(stage.scaled(warmUp)).atMost(LONGEST_WARM_UP));
+            stage.letCompile(target.node());
         }
+        stage.touchMemoryFor(load);
         return findings(load, Metered.of(target.node(), () -> producing.run(load, Amount.of(stage.time()))));
     }
 

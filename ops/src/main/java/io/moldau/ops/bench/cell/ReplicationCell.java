@@ -25,7 +25,9 @@ record ReplicationCell(String name, String description, ProduceLoad load, long w
         var producing = new Producing(new Asker(nodes.getFirst().address()), Wire::plain, stage.clock());
         if (nodes.getFirst().isFirst("warm " + load.topic())) {
             producing.run(load.unthrottled(), Amount.of(stage.scaled(warmUp)).atMost(LONGEST_WARM_UP));
+            nodes.forEach(stage::letCompile);
         }
+        stage.touchMemoryFor(load);
         Optional<Usage> before = sum(nodes);
         Sent sent = producing.run(load, Amount.of(stage.time()));
         Optional<Usage> after = sum(nodes);

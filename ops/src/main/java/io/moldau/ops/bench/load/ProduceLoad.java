@@ -113,6 +113,11 @@ public record ProduceLoad(
                 megabytes * 1e6 / perRequest / batches.encode(0).remaining());
     }
 
+    /// Of batches as they are sent; 0 for as many as go.
+    public double bytesPerSecond() {
+        return requestsPerSecond * perRequest * batches.encode(0).remaining();
+    }
+
     public ProduceLoad unthrottled() {
         return requestsPerSecond(0);
     }

@@ -19,6 +19,8 @@ public final class BenchNode implements AutoCloseable {
 
     private static final Duration STOP = Duration.ofSeconds(60);
     private static final int TOLD_LINES = 6;
+    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final double RESTING_CPU_SECONDS = 0.075;
 
     private final Subject subject;
     private final NodePlan plan;
@@ -97,6 +99,21 @@ public final class BenchNode implements AutoCloseable {
     /// Empty on another system than Linux.
     public Optional<Usage> usage() {
         return meter.read();
+    }
+
+    /// Waits until the node has done what it put off, its JIT compiler too, or the time is over.
+    public void awaitRest(Duration atMost) {
+        Optional<Usage> before = usage();
+        for (long looks = atMost.dividedBy(LOOK); looks > 0; looks--) {
+            clock.pause(LOOK);
+            Optional<Usage> now = usage();
+            if (now.isEmpty()
+                    || before.isEmpty()
+                    || now.get().since(before.get()).cpuSeconds() < RESTING_CPU_SECONDS) {
+                return;
+            }
+            before = now;
+        }
     }
 
     public boolean isAlive() {

@@ -2,19 +2,40 @@ package io.moldau.ops.bench.node;
 
 import io.moldau.ops.bench.load.BenchFailure;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Takes files out of the operating system's page cache, so that who reads them next waits for the disk. Needs GNU's
-/// `dd`, and no rights.
+/// Brings the operating system's page cache into a known state. Needs no rights.
 public final class PageCache {
+
+    private static final int BLOCK_BYTES = 16 << 10;
 
     private PageCache() {}
 
-    /// Evicts the segments of a topic's first partition, wherever in the folder a broker keeps them.
+    /// Fills so much of the cache and frees it again. The host of a virtual machine may take free memory back, and
+    /// whoever touches it next pays several times the cost of a write. That must not be one broker or the other, by
+    /// chance.
+    ///
+    /// @param folder gets a file for the moment
+    public static void touch(Path folder, long bytes) throws IOException {
+        ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_BYTES);
+        try (var file = FileChannel.open(
+                folder.resolve("touched"),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            for (long written = 0; written < bytes; ) {
+                written += file.write(block.clear());
+            }
+        }
+    }
+
+    /// Evicts the segments of a topic's first partition, wherever in the folder a broker keeps them. Needs GNU's `dd`.
     ///
     /// @throws BenchFailure if there are none, or this system cannot do it
     public static void evict(Path folder, String topic) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.moldau.ops.bench.node;
 import io.moldau.ops.bench.load.Asker;
 import io.moldau.ops.bench.load.BenchFailure;
 import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.bench.load.ProduceLoad;
 import io.moldau.ops.bench.load.TlsWire;
 import io.moldau.ops.bench.load.Topic;
 import io.moldau.ops.bench.load.Wire;
@@ -32,6 +33,8 @@ public final class Stage implements AutoCloseable {
     private static final String FIRST_TOPIC = "first";
     private static final int MANY_PARTITIONS = 10;
     private static final int MEMBERS = 3;
+    private static final long LONGEST_COMPILING_MS = 8_000;
+    private static final long MOST_TOUCHED_BYTES = 1L << 30;
 
     private final Subject subject;
     private final Path folder;
@@ -80,6 +83,18 @@ public final class Stage implements AutoCloseable {
     /// So much of this as the effort asks for, at least one.
     public long scaled(long usual) {
         return Math.max(1, Math.round(usual * effort.share()));
+    }
+
+    /// To be called after a warm-up: a compiler that is still at work would take one of the processors.
+    public void letCompile(BenchNode node) {
+        node.awaitRest(Duration.ofMillis(scaled(LONGEST_COMPILING_MS)));
+    }
+
+    /// To be called right before a load of a fixed rate is measured: see [PageCache#touch].
+    public void touchMemoryFor(ProduceLoad load) throws IOException {
+        double bytes = load.bytesPerSecond() * load.replicas() * time().toSeconds();
+        // Twice as much, since the system does not hand out just the pages that were freed last.
+        PageCache.touch(folder, Math.min(MOST_TOUCHED_BYTES, Math.round(2 * bytes)));
     }
 
     /// The node that most cells share; started when the first of them asks.
