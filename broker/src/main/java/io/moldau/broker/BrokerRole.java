@@ -214,7 +214,6 @@ final class BrokerRole {
     ///
     /// @return done when clients are served
     CompletableFuture<Void> start(DataDirectories directories) throws IOException {
-        follow(directories);
         NettyServer server = new NettyServer(
                 base.network(),
                 base.loops(),
@@ -224,6 +223,7 @@ final class BrokerRole {
                 settings.connectionRates(base.resolver(), base.cache()::image, base.background()),
                 services.meters().requests(),
                 base.access().access());
+        follow(directories, server);
         base.closings().add("listeners", server);
         base.listeners().bind(server, false);
         startMaintenance(cleaner());
@@ -233,7 +233,7 @@ final class BrokerRole {
         return registrar.ready().thenRun(server::startAccepting);
     }
 
-    private void follow(DataDirectories directories) {
+    private void follow(DataDirectories directories, NettyServer server) {
         ThreadEventLoop loop = base.metadata().loop();
         base.closings().add("recovery of logs", logDirs.recovery()::stop);
         CordonedDirectories cordoned = new CordonedDirectories(directoryIds, base.resolver(), logDirs, registrar);
@@ -255,6 +255,7 @@ final class BrokerRole {
                                 new RegistrationGate(config.nodeId(), incarnation, List.of(gate)),
                                 registrar,
                                 base.tls(),
+                                new DynamicConnectionLimits(config, settings, server, base.background()),
                                 base.cache().notifier()));
     }
 

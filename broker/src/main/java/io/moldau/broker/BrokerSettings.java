@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import com.google.protobuf.ByteString;
+import io.moldau.broker.config.AddressLimits;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupKeys;
@@ -31,7 +32,6 @@ import io.moldau.broker.net.ListenerLimits;
 import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.ConnectionRates;
-import io.moldau.common.config.ConfigException;
 import io.moldau.common.time.Time;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.dir.LogDirsConfig;
@@ -46,7 +46,6 @@ import io.moldau.metadata.image.VersionRange;
 import io.moldau.metadata.record.UserScramCredentialRecord;
 import io.moldau.metadata.security.ScramCredential;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -109,7 +108,7 @@ final class BrokerSettings {
                 config.isSet(NetworkKeys.NUM_NETWORK_THREADS) ? config.get(NetworkKeys.NUM_NETWORK_THREADS) : 0,
                 config.get(NetworkKeys.MAX_CONNECTIONS),
                 config.get(NetworkKeys.MAX_CONNECTIONS_PER_IP),
-                perIpOverrides(config.get(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)),
+                AddressLimits.parse(config.get(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)),
                 config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
                 config.get(NetworkKeys.SOCKET_REQUEST_MAX_BYTES),
                 requestMemory,
@@ -146,36 +145,20 @@ final class BrokerSettings {
                 config.get(QuotaKeys.QUOTA_WINDOW_SIZE_SECONDS));
     }
 
-    ListenerLimits limits(String listener) {
-        ListenerSettings settings = config.listener(listener);
+    /// @param dynamic what was set while the node runs
+    ListenerLimits limits(String listener, Map<String, String> dynamic) {
+        ListenerSettings settings = config.listener(listener).with(dynamic);
+        String ofNode = dynamic.get(NetworkKeys.MAX_CONNECTIONS.name());
         return new ListenerLimits(
-                settings.get(NetworkKeys.MAX_CONNECTIONS),
+                ofNode == null || settings.hasOwn(NetworkKeys.MAX_CONNECTIONS)
+                        ? settings.get(NetworkKeys.MAX_CONNECTIONS)
+                        : NetworkKeys.MAX_CONNECTIONS.parse(ofNode),
                 // What is set for the node is counted over all of its listeners.
-                settings.isOwn(NetworkKeys.MAX_CONNECTION_CREATION_RATE)
+                settings.hasOwn(NetworkKeys.MAX_CONNECTION_CREATION_RATE)
                         ? settings.get(NetworkKeys.MAX_CONNECTION_CREATION_RATE)
                         : ConnectionRates.UNLIMITED,
                 listener.equals(config.interBrokerListener())
                         && config.listeners().size() > 1);
-    }
-
-    private static Map<String, Integer> perIpOverrides(String text) {
-        Map<String, Integer> overrides = new HashMap<>();
-        for (String pair : text.split(",", -1)) {
-            if (pair.isBlank()) {
-                continue;
-            }
-            int colon = pair.lastIndexOf(':');
-            try {
-                overrides.put(
-                        pair.substring(0, Math.max(0, colon)).strip(),
-                        Integer.parseInt(pair.substring(colon + 1).strip()));
-            } catch (NumberFormatException e) {
-                throw new ConfigException("Invalid value " + text
-                        + " for configuration max.connections.per.ip.overrides: '" + pair.strip()
-                        + "' must be address:count");
-            }
-        }
-        return overrides;
     }
 
     /// @param producerIdExpirationMs `producer.id.expiration.ms` as it is set now

@@ -191,6 +191,11 @@ public final class Node implements AutoCloseable {
                         List.of(
                                 base.cache(),
                                 base.tls(),
+                                new DynamicConnectionLimits(
+                                        config,
+                                        settings,
+                                        base.listeners().servers().getFirst(),
+                                        base.background()),
                                 base.logins().revocations(base.listeners().servers()),
                                 base.cache().notifier()));
         CompletableFuture<Void> ready = Objects.requireNonNull(controller).started();

@@ -7,6 +7,7 @@ import io.moldau.common.Endpoint;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The servers of a node, one for each of its roles, and where they listen. Filled while the node starts; any
@@ -36,7 +37,7 @@ final class NodeListeners {
                                 listener.host(),
                                 listener.port(),
                                 tls.of(listener),
-                                settings.limits(listener.listenerName())))
+                                settings.limits(listener.listenerName(), Map.of())))
                         .getPort();
                 bound.add(new Endpoint(listener.listenerName(), listener.securityProtocol(), listener.host(), port));
             }

@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -113,12 +112,6 @@ class DamagedReplicaTest {
         }
         for (Future<RecordMetadata> it : sent) {
             it.get();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(10);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.data.BreakableStorage;
@@ -21,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -57,12 +56,6 @@ class FailedDirectoryTest {
         Node node = Node.start(NodeConfig.fromProperties(settings), services);
         node.awaitReady(Duration.ofSeconds(30));
         return node;
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
     }
 
     private static PartitionRegistration partition(Node node, int number) {

@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -74,12 +74,6 @@ class ReplicatedAdministrationTest {
     void stop() {
         admin.close();
         cluster.close();
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
     }
 
     private static PartitionLog log(Node node) {

@@ -135,6 +135,13 @@ public final class KnownConfigValidator implements ConfigValidator {
                 }
             }
         }
+        if (value(NetworkKeys.MAX_CONNECTIONS_PER_IP, overrides) == 0
+                && value(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES, overrides)
+                        .isBlank()) {
+            return new ApiError(
+                    Errors.INVALID_REQUEST,
+                    "max.connections.per.ip=0 would let nobody in. Set max.connections.per.ip.overrides with it.");
+        }
         if (!fixed.isEmpty()) {
             return new ApiError(
                     Errors.INVALID_REQUEST,
@@ -270,6 +277,9 @@ public final class KnownConfigValidator implements ConfigValidator {
         T value;
         try {
             value = key.parse(text);
+            if (key.equals(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
+                AddressLimits.parse(text);
+            }
         } catch (ConfigException e) {
             return new ApiError(errorCode, e.getMessage());
         }

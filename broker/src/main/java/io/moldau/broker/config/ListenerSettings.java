@@ -151,12 +151,7 @@ public final class ListenerSettings {
         return hasOwn(key) ? PREFIX + name.toLowerCase(Locale.ROOT) + "." + key.name() : key.name();
     }
 
-    /// Whether the listener has the setting by itself, and not from the node.
-    public boolean isOwn(ConfigKey<?> key) {
-        return own.containsKey(key.name());
-    }
-
-    /// The same for one SASL mechanism.
+    /// As [#find(ConfigKey)], for one SASL mechanism.
     public <T> @Nullable T find(ConfigKey<T> key, String mechanism) {
         String text = own.get(mechanism.toLowerCase(Locale.ROOT) + "." + key.name());
         return text == null ? find(key) : key.parse(text);

@@ -145,9 +145,9 @@ public final class NetworkKeys {
                     Reasons.EARLY_START),
             KnownKey.used(CONNECTIONS_MAX_IDLE_MS),
             KnownKey.used(CONNECTION_FAILED_AUTHENTICATION_DELAY_MS),
-            KnownKey.used(MAX_CONNECTIONS),
-            KnownKey.used(MAX_CONNECTIONS_PER_IP),
-            KnownKey.used(MAX_CONNECTIONS_PER_IP_OVERRIDES),
+            KnownKey.used(MAX_CONNECTIONS).clusterWide(),
+            KnownKey.used(MAX_CONNECTIONS_PER_IP).clusterWide(),
+            KnownKey.used(MAX_CONNECTIONS_PER_IP_OVERRIDES).clusterWide(),
             KnownKey.used(MAX_CONNECTION_CREATION_RATE).clusterWide(),
             KnownKey.used(NUM_NETWORK_THREADS),
             KnownKey.accepted(

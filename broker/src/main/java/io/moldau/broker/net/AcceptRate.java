@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Keeps a listener from accepting more quickly than it should: who else connects waits in the kernel's queue. An
 /// address that is over its own limit loses the connection, after the time it should have waited, so that it does not
@@ -18,13 +19,18 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
     private static final int MAX_HELD = 1000;
 
     private final String listener;
-    private final ListenerLimits limits;
+    private final Supplier<ListenerLimits> limits;
     private final ConnectionRates rates;
     private final RequestMetrics metrics;
     private final Time time;
     private int held;
 
-    AcceptRate(String listener, ListenerLimits limits, ConnectionRates rates, RequestMetrics metrics, Time time) {
+    AcceptRate(
+            String listener,
+            Supplier<ListenerLimits> limits,
+            ConnectionRates rates,
+            RequestMetrics metrics,
+            Time time) {
         this.listener = listener;
         this.limits = limits;
         this.rates = rates;
@@ -42,7 +48,8 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
             refuse(ctx, connection, refuseNanos);
             return;
         }
-        long pauseNanos = rates.pauseNanos(listener, limits.maxConnectionRate(), !limits.ofBrokers(), now);
+        ListenerLimits own = limits.get();
+        long pauseNanos = rates.pauseNanos(listener, own.maxConnectionRate(), !own.ofBrokers(), now);
         if (pauseNanos > 0 && ctx.channel().config().isAutoRead()) {
             ctx.channel().config().setAutoRead(false);
             ctx.executor().schedule(() -> ctx.channel().config().setAutoRead(true), pauseNanos, TimeUnit.NANOSECONDS);

@@ -14,9 +14,9 @@ final class ConnectionLimits {
         TOO_MANY_PER_IP
     }
 
-    private final int max;
-    private final int maxPerIp;
-    private final Map<String, Integer> overrides;
+    private int max;
+    private int maxPerIp;
+    private Map<String, Integer> overrides;
     private final Map<String, Integer> open = new HashMap<>();
     private final Map<String, Integer> ofListeners = new HashMap<>();
     private int total;
@@ -26,6 +26,13 @@ final class ConnectionLimits {
         this.max = max;
         this.maxPerIp = maxPerIp;
         this.overrides = overrides;
+    }
+
+    /// Connections that are open stay so.
+    synchronized void change(int newMax, int newMaxPerIp, Map<String, Integer> newOverrides) {
+        max = newMax;
+        maxPerIp = newMaxPerIp;
+        overrides = newOverrides;
     }
 
     synchronized Admission open(String listener, ListenerLimits limits, String address) {

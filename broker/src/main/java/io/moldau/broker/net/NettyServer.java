@@ -24,7 +24,9 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,7 @@ public final class NettyServer implements AutoCloseable {
     private final ConnectionSurroundings shared;
     private final ChannelGroup connections = new DefaultChannelGroup("connections", GlobalEventExecutor.INSTANCE, true);
     private final Map<String, Channel> listeners = new LinkedHashMap<>();
+    private volatile Function<ListenerConfig, ListenerLimits> limits = ListenerConfig::limits;
 
     public NettyServer(NetworkConfig config, EventLoops loops, RequestRouter router, RequestMetrics metrics) {
         this(
@@ -94,6 +97,16 @@ public final class NettyServer implements AutoCloseable {
                 access);
     }
 
+    /// Changes the limits for connections that come from now on. May wait for a name service.
+    ///
+    /// @param perIpOverrides by address or host name
+    /// @param ofListener by the listener's name
+    public void limitConnections(
+            int max, int maxPerIp, Map<String, Integer> perIpOverrides, Function<String, ListenerLimits> ofListener) {
+        shared.limits().change(max, maxPerIp, byAddress(perIpOverrides));
+        limits = listener -> ofListener.apply(listener.name());
+    }
+
     /// The overrides by address where they are given by host name.
     private static Map<String, Integer> byAddress(Map<String, Integer> byHost) {
         Map<String, Integer> limits = new HashMap<>();
@@ -126,6 +139,7 @@ public final class NettyServer implements AutoCloseable {
     }
 
     private synchronized InetSocketAddress bind(ListenerConfig listener, boolean accepting) throws IOException {
+        Supplier<ListenerLimits> limitsNow = () -> limits.apply(listener);
         var bootstrap = new ServerBootstrap()
                 .group(loops.group())
                 .channel(loops.serverChannelType())
@@ -142,13 +156,13 @@ public final class NettyServer implements AutoCloseable {
                         new WriteBufferWaterMark(
                                 config.maxPendingResponseBytes() / 2, config.maxPendingResponseBytes()))
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, ResponseSize.ESTIMATOR)
-                .handler(new AcceptRate(listener.name(), listener.limits(), rates, shared.metrics(), loops.time()))
+                .handler(new AcceptRate(listener.name(), limitsNow, rates, shared.metrics(), loops.time()))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         var receive = new ReceiveAllocator();
                         var connection = new ConnectionHandler(
-                                shared, listener.name(), listener.limits(), LoginState.of(listener.hasSasl()), receive);
+                                shared, listener.name(), limitsNow.get(), LoginState.of(listener.hasSasl()), receive);
                         TlsContexts tls = listener.tls();
                         if (tls == null) {
                             channel.config().setRecvByteBufAllocator(receive);

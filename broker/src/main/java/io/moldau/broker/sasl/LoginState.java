@@ -132,9 +132,11 @@ public final class LoginState {
             case BEGIN ->
                 api == ApiKey.API_VERSIONS || api == ApiKey.SASL_HANDSHAKE ? Verdict.SERVE : Verdict.UNEXPECTED;
             case HANDSHAKE -> api == ApiKey.SASL_HANDSHAKE ? Verdict.SERVE : Verdict.UNEXPECTED;
-            // A second handshake is told that it is wrong.
+            // What belongs to an earlier step is told that it is wrong.
             case EXCHANGE ->
-                api == ApiKey.SASL_AUTHENTICATE || api == ApiKey.SASL_HANDSHAKE ? Verdict.SERVE : Verdict.UNEXPECTED;
+                api == ApiKey.SASL_AUTHENTICATE || api == ApiKey.SASL_HANDSHAKE || api == ApiKey.API_VERSIONS
+                        ? Verdict.SERVE
+                        : Verdict.UNEXPECTED;
             case FAILED -> Verdict.UNEXPECTED;
         };
     }

@@ -42,9 +42,6 @@ class ReferenceKeysTest {
     /// Keys the reference changes while it runs, and this release at its start only.
     private static final Set<String> READ_ONLY_HERE = Set.of(
             "num.network.threads",
-            "max.connections",
-            "max.connections.per.ip",
-            "max.connections.per.ip.overrides",
             "background.threads",
             "num.recovery.threads.per.data.dir",
             "sasl.enabled.mechanisms",

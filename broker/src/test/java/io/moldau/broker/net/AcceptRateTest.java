@@ -28,7 +28,8 @@ class AcceptRateTest {
     private EmbeddedChannel listener(int ofNode, ListenerLimits limits) {
         var rates = new ConnectionRates(() -> ofNode, () -> quotas, Runnable::run, 2, 1);
         var channel = new EmbeddedChannel(
-                new AcceptRate("L", limits, rates, RequestMetrics.NONE, time), new ChannelInboundHandlerAdapter() {
+                new AcceptRate("L", () -> limits, rates, RequestMetrics.NONE, time),
+                new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object message) {
                         accepted++;

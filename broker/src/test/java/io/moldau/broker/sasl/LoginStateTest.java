@@ -43,7 +43,7 @@ class LoginStateTest {
         Map<Phase, Set<ApiKey>> allowed = Map.of(
                 Phase.BEGIN, EnumSet.of(ApiKey.API_VERSIONS, ApiKey.SASL_HANDSHAKE),
                 Phase.HANDSHAKE, EnumSet.of(ApiKey.SASL_HANDSHAKE),
-                Phase.EXCHANGE, EnumSet.of(ApiKey.SASL_HANDSHAKE, ApiKey.SASL_AUTHENTICATE),
+                Phase.EXCHANGE, EnumSet.of(ApiKey.API_VERSIONS, ApiKey.SASL_HANDSHAKE, ApiKey.SASL_AUTHENTICATE),
                 Phase.OPEN, EnumSet.allOf(ApiKey.class),
                 Phase.FAILED, EnumSet.noneOf(ApiKey.class));
         for (Phase phase : Phase.values()) {

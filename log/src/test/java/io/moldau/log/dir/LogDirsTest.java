@@ -89,6 +89,51 @@ class LogDirsTest {
     }
 
     @Test
+    void aLogIsWatchedAsLongAsItNeedsUpkeep() throws Exception {
+        try (var dirs = open(FIRST)) {
+            var byTime = LogConfig.DEFAULTS.toBuilder().flushMs(100).build();
+            var plain = dirs.getOrCreate(partition(0), LogConfig.DEFAULTS);
+            var flushed = dirs.getOrCreate(partition(1), byTime);
+            append(plain);
+            assertThat(dirs.watchedLogs()).containsExactly(flushed);
+
+            plain.updateConfig(byTime);
+            dirs.delete(flushed.topicPartition());
+            assertThat(dirs.watchedLogs()).containsExactly(plain);
+            plain.updateConfig(LogConfig.DEFAULTS);
+            assertThat(dirs.watchedLogs()).isEmpty();
+
+            plain.setHighWatermark(1);
+            time.advanceMillis(LogConfig.DEFAULTS.retentionMs() + 1);
+            dirs.runRetention(time.milliseconds());
+            assertThat(dirs.watchedLogs()).containsExactly(plain);
+            time.advanceMillis(LogConfig.DEFAULTS.fileDeleteDelayMs());
+            dirs.runMaintenance(time.milliseconds());
+            assertThat(plain.doomedBytes()).isZero();
+            assertThat(dirs.watchedLogs()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSearchOpensAnIndexFileOnceHoweverManyStepsItTakes() throws Exception {
+        var dense = LogConfig.DEFAULTS.toBuilder().indexIntervalBytes(0).build();
+        try (var dirs = open(FIRST)) {
+            var log = dirs.getOrCreate(partition(0), dense);
+            long beganMs = time.milliseconds();
+            for (int i = 0; i < 5_000; i++) {
+                append(log);
+                time.advanceMillis(1);
+            }
+            dirs.checkpoint();
+            storage.opened.clear();
+            assertThat(log.offsetForTimestamp(beganMs + 1_234, Long.MAX_VALUE)).isNotNull();
+            assertThat(storage.opened)
+                    .filteredOn(path -> path.toString().endsWith(".timeindex"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void aStartAfterAKillLooksOnlyAtPartitionsThatWereBeingWritten() throws Exception {
         var dirs = open(FIRST);
         for (int i = 0; i < 20; i++) {

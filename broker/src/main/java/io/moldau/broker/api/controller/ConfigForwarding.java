@@ -1,10 +1,12 @@
 package io.moldau.broker.api.controller;
 
+import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.request.LateAnswer;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.wire.protocol.Message;
@@ -79,6 +81,10 @@ final class ConfigForwarding {
     }
 
     <R> void forward(Exchange<R> exchange, List<Part<R>> parts) {
+        if (local.equals(LocalBroker.ANY)) {
+            passOn(exchange, withoutNewCordons(exchange, parts));
+            return;
+        }
         Part<R> own = parts.stream()
                 .filter(part -> local.is(part.type(), part.name()))
                 .findFirst()
@@ -96,6 +102,29 @@ final class ConfigForwarding {
             }
             passOn(exchange, rest);
         });
+    }
+
+    /// Only a broker knows its directories. A controller may lift a cordon, since the broker may be down (KIP-1066).
+    private <R> List<Part<R>> withoutNewCordons(Exchange<R> exchange, List<Part<R>> parts) {
+        List<Part<R>> rest = new ArrayList<>();
+        for (Part<R> part : parts) {
+            Map<String, String> now = cache.image().configs().overrides(part.resource());
+            if (cordoned(now).containsAll(cordoned(part.next().apply(now)))) {
+                rest.add(part);
+            } else {
+                exchange.settle(
+                        part.form(),
+                        new ApiError(
+                                Errors.INVALID_CONFIG,
+                                "A controller cannot add to cordoned.log.dirs: send the request to that broker."));
+            }
+        }
+        return rest;
+    }
+
+    private static List<String> cordoned(Map<String, String> overrides) {
+        String name = LogKeys.CORDONED_LOG_DIRS.name();
+        return LogKeys.LOG_DIRS.type().parse(name, overrides.getOrDefault(name, ""));
     }
 
     private <R> void passOn(Exchange<R> exchange, List<Part<R>> parts) {

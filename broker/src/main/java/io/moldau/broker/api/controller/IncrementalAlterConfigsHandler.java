@@ -2,6 +2,7 @@ package io.moldau.broker.api.controller;
 
 import io.moldau.broker.api.controller.ConfigChanges.Change;
 import io.moldau.broker.api.controller.ConfigChanges.Resource;
+import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
@@ -129,7 +130,7 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler<Incr
         }
     }
 
-    /// Without what is added to lists and taken from them: no list names a key store.
+    /// As far as it is checked before the controller: of the changes to lists, only new cordons.
     private static Map<String, String> changed(Map<String, String> now, List<AlterableConfig> changes) {
         Map<String, String> next = new HashMap<>(now);
         for (AlterableConfig change : changes) {
@@ -138,6 +139,10 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler<Incr
                 next.remove(change.name());
             } else if (change.configOperation() == SET && value != null) {
                 next.put(change.name(), value);
+            } else if (change.configOperation() == APPEND
+                    && value != null
+                    && change.name().equals(LogKeys.CORDONED_LOG_DIRS.name())) {
+                next.merge(change.name(), value, (before, more) -> before + "," + more);
             }
         }
         return next;

@@ -4,6 +4,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
+import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -49,6 +50,11 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
 
     @Override
     public void handle(RequestContext context, ApiVersionsRequestData request) {
+        if (context.login().phase() == LoginState.Phase.EXCHANGE) {
+            context.login().failed();
+            context.respond(new ApiVersionsResponseData().setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
+            return;
+        }
         ApiVersionsResponseData answer = answer(context.apiVersion(), request);
         if (context.apiVersion() >= 3 && answer.errorCode() == Errors.NONE.code()) {
             context.introduce(new ClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion()));

@@ -48,9 +48,7 @@ class ColdReadsTest {
         Path file = Files.write(folder.resolve("segment"), new byte[(int) (8 * MIB)]);
         try (var channel = FileChannel.open(file)) {
             channel.force(false);
-            new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0")
-                    .start()
-                    .waitFor();
+            evict(file);
             var pages = channel.map(FileChannel.MapMode.READ_ONLY, 4 * MIB, MIB);
             assumeFalse(pages.isLoaded(), "this file system keeps its files in memory");
 
@@ -60,6 +58,13 @@ class ColdReadsTest {
             assertThatThrownBy(() -> FileReads.prefetch(new Region(channel, 8 * MIB - 1, 2)))
                     .isInstanceOf(EOFException.class);
         }
+    }
+
+    /// Takes a file that is on the disk out of the page cache.
+    static void evict(Path file) throws Exception {
+        new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0")
+                .start()
+                .waitFor();
     }
 
     private record Region(FileChannel channel, long position, int sizeInBytes) implements FileRecords {
