@@ -157,7 +157,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC -XX:TieredStopAtLevel=4 -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder ${moldau.test.flags}</argLine>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

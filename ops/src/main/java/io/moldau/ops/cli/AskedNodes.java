@@ -29,7 +29,10 @@ record AskedNodes(Machine machine, Properties client, List<URI> named) {
         URI question = node.resolve(path);
         Machine.Answer answer = machine.get(question, "", client);
         AdminLogin login = AdminLogin.of(client);
-        return answer.status() == NO_LOGIN && login.missing().isEmpty() && AdminLogin.isPrivate(node)
+        return answer.status() == NO_LOGIN
+                        && login.missing().isEmpty()
+                        && named.contains(node)
+                        && AdminLogin.isPrivate(node)
                 ? machine.get(question, login.authorization(), client)
                 : answer;
     }
@@ -75,6 +78,9 @@ record AskedNodes(Machine machine, Properties client, List<URI> named) {
             cause = "it wants a login, and " + login.missing();
             remedy = "Put a user and his password, for PLAIN or SCRAM, or the node's admin.token into the file of"
                     + " --command-config.";
+        } else if (!named.contains(node)) {
+            cause = "it wants a login, and no password goes to an address that was only guessed";
+            remedy = "If that node belongs to this cluster, name it with --node.";
         } else if (!AdminLogin.isPrivate(node)) {
             cause = "it wants a login, and no password goes to another machine by plain HTTP";
             remedy = "Run the command on the node's machine, or name a proxy that speaks https, or a tunnel's end on"

@@ -93,11 +93,15 @@ class AdminLoginTest {
     }
 
     private String explain(Properties client, String node) throws IOException {
+        return explainWith(client, " --node " + node);
+    }
+
+    private String explainWith(Properties client, String options) throws IOException {
         Path file = folder.resolve("client.properties");
         try (var out = Files.newBufferedWriter(file)) {
             client.store(out, null);
         }
-        assertThat(typed.run("explain partition orders-0 --command-config " + file + " --node " + node))
+        assertThat(typed.run("explain partition orders-0 --command-config " + file + options))
                 .isZero();
         return typed.out();
     }
@@ -105,6 +109,13 @@ class AdminLoginTest {
     private void guarded(String node) {
         typed.machine.answer(node + REPLICA, 200, "{\"findings\":[{\"severity\":\"warning\",\"text\":\"It moves.\"}]}");
         typed.machine.logins.put(URI.create(node + REPLICA), ANN);
+    }
+
+    @Test
+    void noLoginGoesToANodeThatNobodyNamed() throws Exception {
+        guarded("http://127.0.0.1:9644");
+        assertThat(explainWith(ann(), "")).contains("only guessed").doesNotContain("It moves.");
+        assertThat(explain(ann(), "http://127.0.0.1:9644")).contains("It moves.");
     }
 
     @Test
