@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Holds what `moldau bench compare --out result.json` found against the project's goals, and prints Markdown.
 
-usage: goals.py result.json... > results.md
+usage: goals.py result.json... [VARIANT=result.json]... > results.md
+
+Two goals need a run under other conditions: the variants `same-heap` and `no-cache` (performance.md has the commands).
 """
 import statistics
 import sys
@@ -31,9 +33,10 @@ GOALS = [
     ("L1 L2", "end to end, p99.9", None, 1 / 0.6),
     ("S1", "resident memory", None, 3),
     ("I1", "resident memory", None, 4),
+    ("I1/same-heap", "resident memory", None, 2),
     ("I1", CPU, None, 4),
-    ("S1", "start to the first produce", "s", 2),
-    ("S1", "start to the first produce", "cpu-s", 2),
+    ("S1 S1/no-cache", "start to the first produce", "s", 2),
+    ("S1 S1/no-cache", "start to the first produce", "cpu-s", 2),
     ("M1", "to make a partition", None, 4),
     ("M1", "answer with all metadata, median", None, 5),
     ("R1", "to the first produce", "cpu-s", 10),
@@ -98,7 +101,9 @@ def print_cells(result):
 def main():
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    result = load(sys.argv[1:])
+    result = load([word for word in sys.argv[1:] if "=" not in word])
+    for variant, path in (word.split("=", 1) for word in sys.argv[1:] if "=" in word):
+        result["cells"] += [{**cell, "name": f"{cell['name']}/{variant}"} for cell in load([path])["cells"]]
     print("# Results\n\nWritten by `goals.py`. Medians; a ratio above 1 means that Moldau leads.\n")
     print_goals(result)
     print_cells(result)

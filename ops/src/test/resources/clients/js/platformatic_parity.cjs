@@ -5,7 +5,7 @@ const { Admin, Consumer, Producer, ConfigResourceTypes, FetchIsolationLevels, st
 const { brokers, saslBrokers, login, serve, take, acl } = require('./parity.cjs');
 
 const base = { clientId: 'parity', bootstrapBrokers: brokers, timeout: 30000, connectTimeout: 30000, retries: 300, retryDelay: 50 };
-const writing = { ...base, acks: -1, serializers: stringSerializers };
+const writing = { ...base, serializers: stringSerializers };
 // It would ask again and again for a topic that is not there.
 const admin = new Admin({ ...base, retries: 1 });
 const resourceType = ConfigResourceTypes.TOPIC;
@@ -15,7 +15,8 @@ let consumer, records;
 
 function deliver(options, record) {
   const producer = new Producer({ ...writing, retries: 1, ...options });
-  return producer.send({ messages: [{ partition: 0, ...record }] }).finally(() => producer.close(true));
+  // The library takes acks from each call, not from the producer.
+  return producer.send({ acks: -1, messages: [{ partition: 0, ...record }] }).finally(() => producer.close(true));
 }
 
 async function join(groupId, topic, groupProtocol = 'classic') {
