@@ -267,7 +267,7 @@ final class SparseIndex {
     private int floorOnDisk(Entries current, int last, long key, int otherwise) throws IOException {
         var block = lastRead.get();
         if (block == null || block.of() != current || !decides(block, last, key)) {
-            block = readBlock(current, last, key);
+            block = readBlock(current, last, key, block);
             lastRead = new WeakReference<>(block);
         }
         int found = floorIn(block.bytes(), key);
@@ -280,10 +280,16 @@ final class SparseIndex {
         return found < 0 ? block.first() == 0 : block.first() + found < block.end() - 1 || block.end() > last;
     }
 
-    /// A block that has the key's floor in its first half.
-    private Block readBlock(Entries current, int last, long key) throws IOException {
+    /// A block that has the key's floor: the one behind `before`, or else one that has it in its first half.
+    private Block readBlock(Entries current, int last, long key, @Nullable Block before) throws IOException {
         int perBlock = READ_BLOCK / entryBytes;
         try (var search = new Search(current)) {
+            if (before != null && before.end() > 0 && before.end() <= last) {
+                var next = search.block(before.end() - 1, last);
+                if (decides(next, last, key)) {
+                    return next;
+                }
+            }
             int low = 0;
             int high = last;
             while (high - low >= perBlock / 2) {
@@ -294,8 +300,7 @@ final class SparseIndex {
                     high = middle - 1;
                 }
             }
-            int end = Math.min(low + perBlock, last + 1);
-            return new Block(current, low, end, search.read(low, end - low).flip());
+            return search.block(low, last);
         }
     }
 
@@ -355,6 +360,11 @@ final class SparseIndex {
             }
             var entry = read(index, 1);
             return new Entry(readKey(entry, 0), entry.getInt(keyBytes));
+        }
+
+        Block block(int first, int last) throws IOException {
+            int end = Math.min(first + READ_BLOCK / entryBytes, last + 1);
+            return new Block(of, first, end, read(first, end - first).flip());
         }
 
         /// So many entries of the file, up to the buffer's position. A file that has gone has none.

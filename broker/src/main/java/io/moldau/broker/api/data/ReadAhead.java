@@ -20,7 +20,7 @@ final class ReadAhead {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadAhead.class);
 
-    static final int WINDOW_BYTES = 4 << 20;
+    static final int WINDOW_BYTES = 8 << 20;
 
     /// For a consumer of more partitions, windows could leave the page cache before their turn has come.
     static final int MOST_PARTITIONS = 8;

@@ -25,7 +25,10 @@ record ProduceCell(String name, String description, Via via, ProduceLoad load, l
         Target target = via.target(stage);
         var producing = new Producing(target.asker(), target.dialer(), stage.clock());
         if (target.node().isFirst("warm " + load.topic() + load.acks() + load.idempotent())) {
-            producing.run(load.unthrottled(), Amount.of(stage.scaled(warmUp)).atMost(LONGEST_WARM_UP));
+            Amount half = Amount.of(stage.scaled(warmUp / 2)).atMost(LONGEST_WARM_UP.dividedBy(2));
+            producing.run(load.unthrottled(), half);
+            // Requests that come one by one, as at a fixed rate, take other branches, and so does a connection's end.
+            producing.run(load.unthrottled().connections(load.connections(), 1), half);
             stage.letCompile(target.node());
         }
         stage.touchMemoryFor(load);
