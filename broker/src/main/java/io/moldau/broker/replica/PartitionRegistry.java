@@ -45,7 +45,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Partition.Services services;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
-    /// Those of them that this node leads for other replicas.
+    /// Has all of them that this node leads for other replicas.
     private final Set<TopicPartition> followed = ConcurrentHashMap.newKeySet();
 
     /// [#PartitionRegistry(int, LogDirs, Supplier, Time, TailCache, FaultHandler, Replication)] for

@@ -135,6 +135,9 @@ final class PendingFetch implements Runnable {
     /// What the disk has to bring before the answer is sent. Owned by whoever runs.
     private @Nullable CompletableFuture<?> loading;
 
+    /// The next fetch will need the disk, however fast the reads of this one were. Owned by whoever runs.
+    private boolean coldAhead;
+
     PendingFetch(Services services, RequestContext context, FetchSession session, Terms terms) {
         this.services = services;
         this.context = context;
@@ -217,6 +220,9 @@ final class PendingFetch implements Runnable {
             }
             if (response != null) {
                 state.set(DONE);
+                if (coldAhead) {
+                    context.coldReads().revoke();
+                }
                 answerWhenLoaded(response);
                 return;
             }
@@ -389,12 +395,13 @@ final class PendingFetch implements Runnable {
     /// The event loop sends the region, and must not wait for the disk then. Releases it if that fails.
     private void prepareToSend(LogSlice region) throws IOException {
         if (context.inExecutor()) {
-            var load = services.readAhead().prepare(region, session.size(), context.coldReads()::revoke);
+            var load = services.readAhead().prepare(region, session.size(), () -> coldAhead = true);
             if (load != null) {
                 loading = loading == null ? load : CompletableFuture.allOf(loading, load);
             }
             return;
         }
+        coldAhead = coldAhead || services.readAhead().leavesCold(region, session.size());
         try {
             FileReads.prefetch(region);
         } catch (IOException e) {

@@ -41,7 +41,7 @@ final class ReadAhead {
     /// Starts the loads that a read of this region calls for. Does not wait, and leaves the region to the caller.
     ///
     /// @param partitions how many the consumer reads
-    /// @param onCold is run if the region is on the disk and nothing is loaded for the reads that follow
+    /// @param onCold is run if what follows is on the disk, and is not loaded ahead
     /// @return what to wait for before the region is sent, null if nothing
     @Nullable
     CompletableFuture<?> prepare(LogSlice region, int partitions, Runnable onCold) {
@@ -56,7 +56,7 @@ final class ReadAhead {
         if (region.isCachedBefore(next.position() + WINDOW_BYTES)) {
             return awaited;
         }
-        if (partitions > MOST_PARTITIONS || loads.size() >= MOST_LOADS) {
+        if (!mayLoadFor(partitions)) {
             onCold.run();
             return load(region.retain(), null);
         }
@@ -66,6 +66,16 @@ final class ReadAhead {
         // One after the other, so that the kernel sees a file that is read in order.
         loadOnce(next, region, next.position(), awaited);
         return awaited;
+    }
+
+    /// Whether what follows the region is on the disk, and would not be loaded ahead for this consumer.
+    boolean leavesCold(LogSlice region, int partitions) {
+        return !mayLoadFor(partitions)
+                && !region.isCachedBefore(region.position() + region.sizeInBytes() + WINDOW_BYTES);
+    }
+
+    private boolean mayLoadFor(int partitions) {
+        return partitions <= MOST_PARTITIONS && loads.size() < MOST_LOADS;
     }
 
     private CompletableFuture<?> loadOnce(

@@ -304,6 +304,15 @@ class ControllerHandlersTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, /b", "0, *", "2, /b"})
+    void aControllerCordonsNothingBySettingOrAppending(byte operation, String value) {
+        metadata.config(ConfigResource.broker(1), "cordoned.log.dirs", "/a").publish();
+        var change = resource(4, "1", "cordoned.log.dirs", value);
+        change.configs().getFirst().setConfigOperation(operation);
+        assertThat(alterAt(LocalBroker.ANY, 1, change).getFirst().errorCode()).isEqualTo(Errors.INVALID_CONFIG.code());
+    }
+
     private static AlterConfigsResource resource(int type, String name, String key, @Nullable String value) {
         return new AlterConfigsResource()
                 .setResourceType((byte) type)
@@ -315,9 +324,14 @@ class ControllerHandlersTest {
     }
 
     private List<AlterConfigsResourceResponse> alter(int version, AlterConfigsResource... resources) {
+        return alterAt(LOCAL, version, resources);
+    }
+
+    private List<AlterConfigsResourceResponse> alterAt(
+            LocalBroker local, int version, AlterConfigsResource... resources) {
         return Call.answer(
                         new IncrementalAlterConfigsHandler(
-                                forwarder, metadata.cache(), LOCAL, new LoggerChanges(1, levels)),
+                                forwarder, metadata.cache(), local, new LoggerChanges(1, levels)),
                         ApiKey.INCREMENTAL_ALTER_CONFIGS,
                         version,
                         new IncrementalAlterConfigsRequestData().setResources(List.of(resources)),

@@ -103,11 +103,13 @@ class ReadAheadTest {
     @Test
     void nothingIsLoadedAheadForAConsumerOfManyPartitions() throws Exception {
         evict();
+        assertThat(readAhead.leavesCold(first, ReadAhead.MOST_PARTITIONS + 1)).isTrue();
         var awaited = prepare(0, ReadAhead.MOST_PARTITIONS + 1);
         tasks.remove().run();
         assertThat(awaited).isCompleted();
         assertThat(tasks).isEmpty();
         assertThat(toldCold).isTrue();
+        assertThat(readAhead.leavesCold(first, ReadAhead.MOST_PARTITIONS)).isFalse();
     }
 
     @Test
