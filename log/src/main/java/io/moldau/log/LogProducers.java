@@ -104,7 +104,6 @@ final class LogProducers {
                 .restore(
                         logStartOffset,
                         logEndOffset,
-                        Long.MAX_VALUE,
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();

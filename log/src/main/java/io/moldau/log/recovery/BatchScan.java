@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 /// Reads whole batches from a segment file, one after the other, in large pieces. Owned by one thread.
 public final class BatchScan {
 
-    private static final int CHUNK = 1 << 20;
+    /// Small enough to be still in the processor's cache when the checksums are computed.
+    private static final int CHUNK = 256 << 10;
 
     private final int chunkBytes;
     private final RecordBatch batch = new RecordBatch();

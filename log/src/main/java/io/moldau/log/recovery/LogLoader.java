@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,29 +133,15 @@ public final class LogLoader {
                     0);
         }
         var epochsInFile = readEpochs();
-        var epochs = epochsInFile.orElse(LeaderEpochHistory.EMPTY);
-        long rebuiltFrom = Long.MAX_VALUE;
         abortedAreKnown = abortedAreRight();
-        boolean epochsAreKnown = epochsInFile.isPresent() && epochsAreRight(epochs);
+        var knownEpochs = epochsInFile.isPresent() && epochsAreRight(epochsInFile.get()) ? epochsInFile.get() : null;
         long endOffset = known.clean() ? endIfWhole() : -1;
-        if (endOffset < 0) {
-            var recovered = recover(epochs);
-            endOffset = recovered.endOffset();
-            epochs = recovered.epochs();
-            rebuiltFrom = recovered.from();
-        }
-        if (!epochsAreKnown) {
-            epochs = epochsFromBatches();
-        }
-        if (!abortedAreKnown) {
-            rebuiltFrom = segments.getFirst().baseOffset();
-            for (var segment : segments) {
-                segment.resetTransactionIndex();
-            }
-        }
+        var walk = endOffset < 0
+                ? recover(knownEpochs)
+                : walkFrom(segments, segments.getLast().sizeInBytes(), endOffset, knownEpochs);
+        endOffset = walk.nextOffset;
         refuseIfShort(endOffset, segments.getLast(), segments.getLast().sizeInBytes());
-        long logStartOffset =
-                Math.max(known.logStartOffset(), segments.getFirst().baseOffset());
+        long logStartOffset = logStartOffset();
         if (logStartOffset > endOffset) {
             if (!known.gapsAreLosses()) {
                 throw new CorruptLogException("The log-start-offset-checkpoint of '" + directory.getParent()
@@ -167,9 +154,8 @@ public final class LogLoader {
             endOffset = logStartOffset;
             startAgainAt(logStartOffset);
         }
-        epochs = epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
-        var producers = new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots)
-                .restore(logStartOffset, endOffset, rebuiltFrom, nowMs, producerIdExpirationMs);
+        var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
+        var producers = walk.producers.finish(endOffset);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
                 List.copyOf(segments),
@@ -181,6 +167,10 @@ public final class LogLoader {
                 newestSnapshot,
                 bytesScanned,
                 bytesCut);
+    }
+
+    private long logStartOffset() {
+        return Math.max(known.logStartOffset(), segments.getFirst().baseOffset());
     }
 
     /// @param segment the file whose end or damage makes the log so short
@@ -420,86 +410,113 @@ public final class LogLoader {
         return Math.max(known.soundUpTo(), known.logStartOffset());
     }
 
-    private record Recovered(long endOffset, LeaderEpochHistory epochs, long from) {}
-
-    private Recovered recover(LeaderEpochHistory before) throws IOException {
+    /// Checks the batches that are in doubt, and cuts the log behind the last sound one.
+    ///
+    /// @param knownEpochs null if the file is not to be believed
+    /// @return a walk that stands at the log's end
+    private Walk recover(@Nullable LeaderEpochHistory knownEpochs) throws IOException {
         int first = 0;
         while (first + 1 < segments.size() && segments.get(first + 1).baseOffset() <= checkFrom()) {
             first++;
         }
-        long from = -1;
-        long end = -1;
-        var epochs = before;
-        for (int i = first; i < segments.size(); i++) {
-            var segment = segments.get(i);
-            if (i > first
-                    && known.gapsAreLosses()
-                    && segment.baseOffset() != end
-                    && segments.get(i - 1).canHold(segment.baseOffset())) {
-                refuseIfShort(end, segments.get(i - 1), segments.get(i - 1).sizeInBytes());
-                LOG.warn("Records are missing before a segment file={} end={}", segment.path(), end);
+        var segment = segments.get(first);
+        int position = 0;
+        long offset = segment.baseOffset();
+        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
+            segment.loadIndexesUpTo(checkFrom(), scratch);
+            position = soundPosition(segment);
+            offset = Math.max(offset, offsetAt(segment, position));
+        }
+        forgetFrom(segment, position, offset);
+        var walk = walkFrom(segments.subList(0, first + 1), position, offset, knownEpochs);
+        check(first, position, walk);
+        for (int i = first + 1; i < segments.size(); i++) {
+            var before = segments.get(i - 1);
+            segment = segments.get(i);
+            if (known.gapsAreLosses()
+                    && segment.baseOffset() != walk.nextOffset
+                    && before.canHold(segment.baseOffset())) {
+                refuseIfShort(walk.nextOffset, before, before.sizeInBytes());
+                LOG.warn("Records are missing before a segment file={} end={}", segment.path(), walk.nextOffset);
                 dropSegmentsBehind(i - 1);
                 break;
             }
-            int position = 0;
-            long offset = segment.baseOffset();
-            boolean partly = i == first && checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0;
-            if (partly && abortedAreKnown) {
-                segment.loadIndexes(scratch);
-                position = soundPosition(segment);
-                offset = Math.max(offset, offsetAt(segment, position));
-            }
-            if (position == 0) {
-                segment.beginRebuild();
-                segment.resetTransactionIndex();
-            } else {
-                segment.rewindIndexes(position, offset, scratch);
-            }
-            if (from < 0) {
-                from = offset;
-                // What the file says of the part that is checked may be older than a truncation.
-                epochs = epochs.truncateFromEnd(from);
-            }
-            var walk = new Walk(segment, offset, epochs);
-            int size = segment.sizeInBytes();
-            int soundEnd = scan.scan(segment, position, size, true, walk);
-            bytesScanned += soundEnd - position;
-            end = walk.nextOffset;
-            epochs = walk.epochs;
-            if (soundEnd < size) {
-                refuseIfShort(end, segment, soundEnd);
-                bytesCut += size - soundEnd;
-                LOG.warn(
-                        "Cutting the log behind its last sound batch file={} position={} bytes={} offset={}",
-                        segment.path(),
-                        soundEnd,
-                        size - soundEnd,
-                        end);
-                segment.cutAt(soundEnd);
-                dropSegmentsBehind(i);
-            }
-            if (i < segments.size() - 1) {
-                segment.becomeInactive();
-            } else {
-                segment.writeIndexes();
-            }
+            forgetFrom(segment, 0, segment.baseOffset());
+            walk.nextOffset = segment.baseOffset();
+            check(i, 0, walk);
         }
-        return new Recovered(end, epochs, from);
+        return walk;
     }
 
-    private final class Walk implements BatchScan.Visitor {
-        private final LogSegment segment;
+    /// Has the segment's indexes forget the batch that begins at this byte and offset, and all behind it.
+    private void forgetFrom(LogSegment segment, int position, long offset) throws IOException {
+        if (position == 0) {
+            segment.beginRebuild();
+            segment.resetTransactionIndex();
+        } else {
+            segment.rewindIndexes(position, offset, scratch);
+        }
+    }
+
+    private void check(int index, int position, Walk walk) throws IOException {
+        var segment = segments.get(index);
+        int size = segment.sizeInBytes();
+        int soundEnd = scan.scan(segment, position, size, true, (batch, at) -> walk.visit(segment, batch, at));
+        bytesScanned += soundEnd - position;
+        if (soundEnd < size) {
+            refuseIfShort(walk.nextOffset, segment, soundEnd);
+            bytesCut += size - soundEnd;
+            LOG.warn(
+                    "Cutting the log behind its last sound batch file={} position={} bytes={} offset={}",
+                    segment.path(),
+                    soundEnd,
+                    size - soundEnd,
+                    walk.nextOffset);
+            segment.cutAt(soundEnd);
+            dropSegmentsBehind(index);
+        }
+        if (index < segments.size() - 1) {
+            segment.becomeInactive();
+        } else {
+            segment.writeIndexes();
+        }
+    }
+
+    /// A walk that knows what the sound part of the log says of epochs and producers.
+    ///
+    /// @param sound the log's first segments
+    /// @param position the byte in the last of them at which the sound part ends
+    /// @param offset the offset at which it ends
+    private Walk walkFrom(List<LogSegment> sound, int position, long offset, @Nullable LeaderEpochHistory knownEpochs)
+            throws IOException {
+        // What the file says of the part that is checked may be older than a truncation.
+        var epochs = knownEpochs == null ? epochsFromBatches(sound, position) : knownEpochs.truncateFromEnd(offset);
+        long rebuiltFrom = abortedAreKnown ? offset : segments.getFirst().baseOffset();
+        var producers = new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots)
+                .begin(logStartOffset(), rebuiltFrom, nowMs, producerIdExpirationMs);
+        if (!abortedAreKnown) {
+            for (var segment : segments) {
+                segment.resetTransactionIndex();
+            }
+        }
+        producers.read(sound, position);
+        return new Walk(offset, epochs, producers);
+    }
+
+    /// Builds indexes, epochs and producer states in one pass over the batches.
+    private final class Walk {
+        private final ProducerRecovery.Replay producers;
         private long nextOffset;
         private LeaderEpochHistory epochs;
 
-        Walk(LogSegment segment, long nextOffset, LeaderEpochHistory epochs) {
-            this.segment = segment;
+        Walk(long nextOffset, LeaderEpochHistory epochs, ProducerRecovery.Replay producers) {
             this.nextOffset = nextOffset;
             this.epochs = epochs;
+            this.producers = producers;
         }
 
-        @Override
-        public boolean visit(RecordBatch batch, int position) {
+        /// False if the batch does not belong behind those before.
+        boolean visit(LogSegment segment, RecordBatch batch, int position) throws IOException {
             boolean follows = known.mayHaveGaps() ? batch.baseOffset() >= nextOffset : batch.baseOffset() == nextOffset;
             if (!follows || !segment.canHold(batch.lastOffset())) {
                 return false;
@@ -509,6 +526,7 @@ public final class LogLoader {
             if (epoch > epochs.latestEpoch()) {
                 epochs = epochs.assign(epoch, batch.baseOffset());
             }
+            producers.note(segment, batch);
             nextOffset = batch.lastOffset() + 1;
             return true;
         }
@@ -620,12 +638,13 @@ public final class LogLoader {
         return last.endOffsetIfWhole(scratch) - 1;
     }
 
-    private LeaderEpochHistory epochsFromBatches() throws IOException {
+    private LeaderEpochHistory epochsFromBatches(List<LogSegment> first, int endInLast) throws IOException {
         var epochs = LeaderEpochHistory.EMPTY;
-        for (var segment : segments) {
+        for (var segment : first) {
             var header = new BatchHeader(segment.file(), scratch);
+            int end = segment == first.getLast() ? endInLast : segment.sizeInBytes();
             int position = 0;
-            while (header.moveTo(position, segment.sizeInBytes())) {
+            while (header.moveTo(position, end)) {
                 if (header.leaderEpoch() > epochs.latestEpoch()) {
                     epochs = epochs.assign(header.leaderEpoch(), header.baseOffset());
                 }

@@ -48,38 +48,98 @@ public final class ProducerRecovery {
         this.snapshots = snapshots;
     }
 
-    /// @param rebuiltFrom aborted transactions that end at or behind this offset go into the transaction indexes
-    ///     again
-    public ProducerStates restore(long logStartOffset, long endOffset, long rebuiltFrom, long nowMs, long expirationMs)
+    /// For a log that is sound to its end, and whose transaction indexes are right.
+    public ProducerStates restore(long logStartOffset, long endOffset, long nowMs, long expirationMs)
             throws IOException {
-        for (long behindEnd : List.copyOf(snapshots.tailSet(endOffset, false))) {
-            delete(behindEnd);
+        var replay = begin(logStartOffset, endOffset, nowMs, expirationMs);
+        if (!segments.isEmpty()) {
+            replay.read(segments, segments.getLast().sizeInBytes());
         }
-        long replayFrom = logStartOffset;
-        var states = new ProducerStates();
+        return replay.finish(endOffset);
+    }
+
+    /// For a log whose end is still to be found: who checks its batches hands them on, so that they are read once.
+    ///
+    /// @param rebuiltFrom aborted transactions that end at or behind this offset go into the transaction indexes
+    ///     again, and no later snapshot is used
+    Replay begin(long logStartOffset, long rebuiltFrom, long nowMs, long expirationMs) throws IOException {
         refuseOthersSnapshots();
-        var candidate = snapshots.floor(Math.min(endOffset, rebuiltFrom));
-        while (candidate != null) {
-            var path = SegmentFiles.path(directory, candidate, SegmentFiles.PRODUCER_SNAPSHOT);
+        for (var offset = snapshots.floor(rebuiltFrom); offset != null; offset = snapshots.lower(offset)) {
+            var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
             var content = storage.readAll(path);
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs);
-            if (parsed.isPresent() && isOwn(content, candidate)) {
-                states = parsed.get();
-                replayFrom = candidate;
-                break;
+            if (parsed.isPresent() && isOwn(content, offset)) {
+                return new Replay(parsed.get(), offset, rebuiltFrom);
             }
             LOG.warn("Removing a producer snapshot that is damaged or not that of this log file={}", path);
-            delete(candidate);
-            candidate = snapshots.lower(candidate);
+            delete(offset);
         }
-        for (int i = 0; i < segments.size(); i++) {
-            boolean over = i + 1 < segments.size() && segments.get(i + 1).baseOffset() <= replayFrom;
-            if (!over) {
-                replay(segments.get(i), replayFrom, rebuiltFrom, states);
+        return new Replay(new ProducerStates(), logStartOffset, rebuiltFrom);
+    }
+
+    /// States that follow the batches from an offset on, which have to be given in their order.
+    final class Replay {
+
+        private final ProducerStates states;
+        private final long fromOffset;
+        private final long rebuiltFrom;
+
+        private Replay(ProducerStates states, long fromOffset, long rebuiltFrom) {
+            this.states = states;
+            this.fromOffset = fromOffset;
+            this.rebuiltFrom = rebuiltFrom;
+        }
+
+        /// Reads what it needs of the log's first segments.
+        ///
+        /// @param endInLast up to which byte the last of them counts
+        void read(List<LogSegment> first, int endInLast) throws IOException {
+            for (int i = 0; i + 1 < first.size(); i++) {
+                if (first.get(i + 1).baseOffset() > fromOffset) {
+                    read(first.get(i), first.get(i).sizeInBytes());
+                }
+            }
+            read(first.getLast(), endInLast);
+        }
+
+        private void read(LogSegment segment, int end) throws IOException {
+            int position = fromOffset <= segment.baseOffset() ? 0 : segment.positionOf(fromOffset, end, scratch);
+            if (position >= 0) {
+                scan.scan(segment, position, end, false, (batch, _) -> {
+                    note(segment, batch);
+                    return true;
+                });
             }
         }
-        removeStray();
-        return states;
+
+        void note(LogSegment segment, RecordBatch batch) throws IOException {
+            // The log start may lie within a batch, and its producer has a transaction open.
+            if (!batch.hasProducerId() || batch.lastOffset() < fromOffset) {
+                return;
+            }
+            try {
+                var marker = ControlBatches.marker(batch);
+                if (batch.isControl() && marker == null) {
+                    return;
+                }
+                var completed = states.append(batch, marker);
+                if (completed != null && completed.aborted() && completed.lastOffset() >= rebuiltFrom) {
+                    segment.addAborted(completed, states.lastStableOffsetAfter(completed));
+                }
+            } catch (MalformedMessageException e) {
+                throw new CorruptLogException("The control batch at offset " + batch.baseOffset() + " of '"
+                        + segment.path() + "' cannot be read: " + e.getMessage());
+            }
+        }
+
+        /// The log ends here: snapshots that are of no use for it go.
+        ProducerStates finish(long endOffset) throws IOException {
+            for (long behindEnd : List.copyOf(snapshots.tailSet(endOffset, false))) {
+                delete(behindEnd);
+            }
+            removeStray();
+            return states;
+        }
     }
 
     private boolean isOwn(byte[] content, long offset) {
@@ -110,39 +170,6 @@ public final class ProducerRecovery {
             throw new CorruptLogException(
                     "'" + other + "' is that of another partition, like each other snapshot beside"
                             + " it: the directory is that of another partition. Put back what belongs here");
-        }
-    }
-
-    private void replay(LogSegment segment, long fromOffset, long rebuiltFrom, ProducerStates states)
-            throws IOException {
-        int size = segment.sizeInBytes();
-        int position = fromOffset <= segment.baseOffset() ? 0 : segment.positionOf(fromOffset, size, scratch);
-        if (position < 0 || position >= size) {
-            return;
-        }
-        scan.scan(segment, position, size, false, (batch, at) -> {
-            // The log start may lie within a batch, and its producer has a transaction open.
-            if (batch.hasProducerId() && batch.lastOffset() >= fromOffset) {
-                note(segment, batch, rebuiltFrom, states);
-            }
-            return true;
-        });
-    }
-
-    private static void note(LogSegment segment, RecordBatch batch, long rebuiltFrom, ProducerStates states)
-            throws IOException {
-        try {
-            var marker = ControlBatches.marker(batch);
-            if (batch.isControl() && marker == null) {
-                return;
-            }
-            var completed = states.append(batch, marker);
-            if (completed != null && completed.aborted() && completed.lastOffset() >= rebuiltFrom) {
-                segment.addAborted(completed, states.lastStableOffsetAfter(completed));
-            }
-        } catch (MalformedMessageException e) {
-            throw new CorruptLogException("The control batch at offset " + batch.baseOffset() + " of '" + segment.path()
-                    + "' cannot be read: " + e.getMessage());
         }
     }
 

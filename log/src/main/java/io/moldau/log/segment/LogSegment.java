@@ -414,6 +414,25 @@ public final class LogSegment {
         if (indexesLoaded) {
             return false;
         }
+        boolean rebuilt = readOrRebuildIndexes(Long.MAX_VALUE, scratch);
+        if (!rebuilt) {
+            restoreAppendState(size, scratch);
+        }
+        indexesLoaded = true;
+        return rebuilt;
+    }
+
+    /// Loads them for look-ups up to this offset, and leaves the batches behind it unread. [#rewindIndexes] or
+    /// [#beginRebuild] must follow before anything is entered.
+    public synchronized void loadIndexesUpTo(long offset, ByteBuffer scratch) throws IOException {
+        if (!indexesLoaded) {
+            readOrRebuildIndexes(offset, scratch);
+            indexesLoaded = true;
+        }
+    }
+
+    /// @return whether they were built, of the batches that begin before the offset
+    private boolean readOrRebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
         boolean readable = readIndexes();
         boolean rebuild = !readable;
         if (!rebuild && offsetIndex.count() > 0) {
@@ -432,17 +451,14 @@ public final class LogSegment {
             // Right, and slow for as long as the segment lives.
             rebuild = true;
         }
-        if (rebuild && !rebuildIndexes(scratch) && readable) {
+        if (rebuild && !rebuildIndexes(offset, scratch) && readable) {
             // It is the records that are damaged: what the files say of them is the better word.
             rebuild = !readIndexes();
         }
         if (rebuild) {
             offsetIndex.write();
             timeIndex.write();
-        } else {
-            restoreAppendState(size, scratch);
         }
-        indexesLoaded = true;
         return rebuild;
     }
 
@@ -528,13 +544,16 @@ public final class LogSegment {
                 && RecordBatch.at(batch.flip()).isCrcValid();
     }
 
-    /// @return whether that came to the end of the segment, with offsets that follow on each other
-    private boolean rebuildIndexes(ByteBuffer scratch) throws IOException {
+    /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other
+    private boolean rebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
         clearIndexes();
         var header = new BatchHeader(file, scratch);
         int position = 0;
         long next = baseOffset;
-        while (header.moveTo(position, size) && header.baseOffset() >= next && canHold(header.lastOffset())) {
+        while (next != offset
+                && header.moveTo(position, size)
+                && header.baseOffset() >= next
+                && canHold(header.lastOffset())) {
             index(
                     header.baseOffset(),
                     header.lastOffset(),
@@ -546,7 +565,7 @@ public final class LogSegment {
             next = header.lastOffset() + 1;
         }
         appendTimeEntry();
-        return position == size;
+        return next == offset || position == size;
     }
 
     /// Empties the indexes before [#index] is called for every batch again.

@@ -27,6 +27,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class CrashRecoveryTest {
@@ -61,6 +63,30 @@ class CrashRecoveryTest {
                     .satisfies(p -> assertThat(p.lastSequence()).isEqualTo(expected == 9 ? 5 : 1));
             storage.killProcess();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatIsInDoubtIsReadOnce(boolean behindACheckpoint) throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.producerBatch(9, 0, 0, 20));
+        if (behindACheckpoint) {
+            fixture.dirs().runMaintenance(time.milliseconds() + 10_000);
+        }
+        int batches = 2_000;
+        for (int i = 1; i < batches; i++) {
+            fixture.append(fixture.producerBatch(9, 0, i * 20, 20));
+        }
+        storage.killProcess();
+        long before = storage.bytesRead();
+
+        var log = fixture.reopen();
+
+        assertThat(log.activeProducers())
+                .singleElement()
+                .satisfies(p -> assertThat(p.lastSequence()).isEqualTo(batches * 20 - 1));
+        long size = storage.size(SEGMENT);
+        assertThat(storage.bytesRead() - before).isBetween(size * 9 / 10, size * 5 / 4);
     }
 
     @Test

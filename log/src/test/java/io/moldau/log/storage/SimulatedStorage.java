@@ -111,6 +111,7 @@ public final class SimulatedStorage implements LogStorage {
     private int writesUntilFailure = -1;
     private int failedForces;
     private int forces;
+    private long bytesRead;
     private int stepsUntilCrash = -1;
 
     public SimulatedStorage(Time time, RandomGenerator random) {
@@ -227,6 +228,11 @@ public final class SimulatedStorage implements LogStorage {
     /// How often a file or directory was forced.
     public synchronized int forces() {
         return forces;
+    }
+
+    /// How much was read of open files.
+    public synchronized long bytesRead() {
+        return bytesRead;
     }
 
     public synchronized void flipBit(Path path, long bit) throws IOException {
@@ -486,6 +492,7 @@ public final class SimulatedStorage implements LogStorage {
                 checkAlive();
                 int count = (int) Math.clamp(node.size - position, 0, target.remaining());
                 target.put(node.bytes, (int) Math.min(position, node.size), count);
+                bytesRead += count;
                 return count;
             }
         }
