@@ -653,7 +653,10 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     }
 
     private boolean leadsIn(int claimedEpoch) {
-        QuorumState state = quorum.state();
+        return leads(quorum.state(), claimedEpoch);
+    }
+
+    private static boolean leads(QuorumState state, int claimedEpoch) {
         return claimedEpoch != INACTIVE && state.leading() && state.epoch() == claimedEpoch;
     }
 
@@ -895,7 +898,8 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
     private void tick() {
         long now = time.nanoseconds();
-        if (!leadsIn(epoch)) {
+        QuorumState state = quorum.state();
+        if (!leads(state, epoch)) {
             deactivate("leadership went without notice");
             return;
         }
@@ -926,7 +930,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 && inFlight == null
                 && now - lastBatchNanos >= TimeUnit.MILLISECONDS.toNanos(settings.maxIdleIntervalMs());
         // A no-op lets others measure their lag; alone there is nobody to measure it.
-        if (idle && quorum.state().voters().size() > 1) {
+        if (idle && state.voters().size() > 1) {
             internal("noOp", image -> ControllerResult.atomic(List.of(MetadataRecords.noOp()), true), done -> {});
         }
         tick = loop.schedule(now + TICK_NANOS, this::tick);
