@@ -40,6 +40,8 @@ record BenchTransactions(Clients clients) {
                     var _ = producer.send(new ProducerRecord<>(topic, value));
                 }
                 long began = clock.nanos();
+                // Else the Java client's sender may let the commit overtake the records, which any broker refuses.
+                producer.flush();
                 producer.commitTransaction();
                 micros.recordValue((clock.nanos() - began) / 1000);
             }
