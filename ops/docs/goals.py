@@ -3,7 +3,7 @@
 
 usage: goals.py result.json... [VARIANT=result.json]... > results.md
 
-Two goals need a run under other conditions: the variants `same-heap` and `no-cache` (performance.md has the commands).
+The variants `same-heap`, `no-cache` and `cubic` are runs under other conditions (performance.md has the commands).
 """
 import statistics
 import sys
@@ -23,10 +23,10 @@ GOALS = [
     ("Z1", CPU, None, 4),
     ("Z2", CPU, None, 5),
     ("Z3", CPU, None, 10),
-    ("F1 F2", CPU, None, 1.4),
-    ("F4", CPU, None, 2.5),
-    ("F1c", "throughput", None, 1),
-    ("F1c", CPU, None, 1.2),
+    ("F1 F2 F1/cubic F2/cubic", CPU, None, 1.4),
+    ("F4 F4/cubic", CPU, None, 2.5),
+    ("F1c F1c/cubic", "throughput", None, 1),
+    ("F1c F1c/cubic", CPU, None, 1.2),
     ("T1", CPU, None, 1.8),
     ("L1 L2", "end to end, p50", None, 1 / 0.7),
     ("L1 L2", "end to end, p99", None, 1 / 0.6),
