@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Any thread may schedule and cancel; one driver advances. Actions run in the driver, outside the lock.
 public final class HashedWheelTimer implements Timer {
 
-    private static final long FARTHEST = 1L << 62;
+    /// A [Deadline] counts its 146 years from now, and this wheel from its last turn, which may be long ago.
+    private static final long FARTHEST = (1L << 62) + Durations.LONGEST_NANOS;
 
     private final long startNanos;
     private final long tickNanos;
