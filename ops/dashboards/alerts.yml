@@ -294,3 +294,111 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses requests all the time"
           description: "Somebody keeps asking for what it has no right to: a client whose ACLs are missing, or one that tries doors. The logger `moldau.audit` names it; `moldau acls list` shows who may do what."
+      - alert: MoldauForeignMetadata
+        expr: "moldau_hazards{kind=\"foreign_metadata\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses metadata of another incarnation of the cluster"
+          description: "The controllers lost their data and founded a new cluster. The node keeps its files. Restore the controllers' directories; do not empty the brokers. `/ready` has the details."
+      - alert: MoldauStaleMetadata
+        expr: "moldau_hazards{kind=\"stale_metadata\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses metadata that is older than what it has seen"
+          description: "The controllers were restored from an older copy. The node keeps its files. Start the controllers that have the newer metadata; do not empty the brokers. `/ready` has the details."
+      - alert: MoldauStrayLogs
+        expr: "moldau_hazards{kind=\"stray_logs\"} > 0"
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has set logs aside that the metadata does not know"
+          description: "They are kept in folders that end in -stray until a person removes them. Find out whether their topics should exist before you do. `/ready` has the details."
+      - alert: MoldauWaitingForController
+        expr: "moldau_hazards{kind=\"waiting_for_controller\"} > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} waits for metadata"
+          description: "The broker has reached no active controller since its start. It deletes nothing meanwhile. Start a majority of the controllers. `/ready` has the details."
+      - alert: MoldauForeignController
+        expr: "moldau_hazards{kind=\"foreign_controller\"} > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} knows a controller that belongs to another cluster"
+          description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+      - alert: MoldauVoterRecovering
+        expr: "moldau_hazards{kind=\"voter_recovering\"} > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is a voter that lost its metadata log"
+          description: "It does not vote until a leader has brought it up to date. Start the other controllers, and replace no further disk until it is ready. `/ready` has the details."
+      - alert: MoldauQuorumNotFounded
+        expr: "moldau_hazards{kind=\"quorum_not_founded\"} > 0"
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no metadata and does not found a cluster"
+          description: "A cluster may exist already. Start all controllers. Found a new one only if no controller or broker holds data. `/ready` has the details."
+      - alert: MoldauControllerWithoutQuorum
+        expr: "moldau_hazards{kind=\"no_quorum\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is a controller without a quorum"
+          description: "It knows no leader. Start a majority of the voters with their directories, and check that they reach each other. `/ready` has the details."
+      - alert: MoldauVotersMismatch
+        expr: "moldau_hazards{kind=\"voters_mismatch\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} disagrees with another controller about the voters"
+          description: "Give all controllers the controller.quorum.voters that the cluster was founded with. Keep their directories. `/ready` has the details."
+      - alert: MoldauMetadataDiskStalled
+        expr: "moldau_hazards{kind=\"metadata_disk_stalled\"} > 0"
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot fsync the metadata log"
+          description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
+      - alert: MoldauNoCompleteReplica
+        expr: "moldau_hazards{kind=\"no_complete_replica\"} > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} elects no leader for partitions whose replicas may have lost records"
+          description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
+      - alert: MoldauCommittedRecordsAtRisk
+        expr: "moldau_hazards{kind=\"committed_records_at_risk\"} > 0"
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} holds committed records that their leader lacks"
+          description: "The leader has lost data. This broker keeps the records. Do not empty its directories. `/ready` has the details."
+      - alert: MoldauDuplicateBroker
+        expr: "moldau_hazards{kind=\"duplicate_broker\"} > 0"
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has seen two processes with one broker id"
+          description: "One runs on a copy of the other's directory. Stop the copy, and give a new broker an empty directory and a node.id of its own. `/ready` has the details."
+      - alert: MoldauBrokerListenerUnreachable
+        expr: "moldau_hazards{kind=\"broker_listener_unreachable\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot connect to a living broker"
+          description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."

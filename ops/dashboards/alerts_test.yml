@@ -744,3 +744,297 @@ tests:
             exp_annotations:
               summary: "a:9644 refuses requests all the time"
               description: "Somebody keeps asking for what it has no right to: a client whose ACLs are missing, or one that tries doors. The logger `moldau.audit` names it; `moldau acls list` shows who may do what."
+  - interval: 30s
+    name: MoldauForeignMetadata
+    input_series:
+      - series: "moldau_hazards{kind=\"foreign_metadata\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"foreign_metadata\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauForeignMetadata
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauForeignMetadata
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "foreign_metadata"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 refuses metadata of another incarnation of the cluster"
+              description: "The controllers lost their data and founded a new cluster. The node keeps its files. Restore the controllers' directories; do not empty the brokers. `/ready` has the details."
+  - interval: 30s
+    name: MoldauStaleMetadata
+    input_series:
+      - series: "moldau_hazards{kind=\"stale_metadata\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"stale_metadata\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauStaleMetadata
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauStaleMetadata
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "stale_metadata"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 refuses metadata that is older than what it has seen"
+              description: "The controllers were restored from an older copy. The node keeps its files. Start the controllers that have the newer metadata; do not empty the brokers. `/ready` has the details."
+  - interval: 30s
+    name: MoldauStrayLogs
+    input_series:
+      - series: "moldau_hazards{kind=\"stray_logs\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"stray_logs\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauStrayLogs
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauStrayLogs
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "stray_logs"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has set logs aside that the metadata does not know"
+              description: "They are kept in folders that end in -stray until a person removes them. Find out whether their topics should exist before you do. `/ready` has the details."
+  - interval: 30s
+    name: MoldauWaitingForController
+    input_series:
+      - series: "moldau_hazards{kind=\"waiting_for_controller\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"waiting_for_controller\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauWaitingForController
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauWaitingForController
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "waiting_for_controller"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 waits for metadata"
+              description: "The broker has reached no active controller since its start. It deletes nothing meanwhile. Start a majority of the controllers. `/ready` has the details."
+  - interval: 30s
+    name: MoldauForeignController
+    input_series:
+      - series: "moldau_hazards{kind=\"foreign_controller\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"foreign_controller\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauForeignController
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauForeignController
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "foreign_controller"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 knows a controller that belongs to another cluster"
+              description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+  - interval: 30s
+    name: MoldauVoterRecovering
+    input_series:
+      - series: "moldau_hazards{kind=\"voter_recovering\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"voter_recovering\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauVoterRecovering
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauVoterRecovering
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "voter_recovering"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is a voter that lost its metadata log"
+              description: "It does not vote until a leader has brought it up to date. Start the other controllers, and replace no further disk until it is ready. `/ready` has the details."
+  - interval: 30s
+    name: MoldauQuorumNotFounded
+    input_series:
+      - series: "moldau_hazards{kind=\"quorum_not_founded\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"quorum_not_founded\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQuorumNotFounded
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauQuorumNotFounded
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "quorum_not_founded"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has no metadata and does not found a cluster"
+              description: "A cluster may exist already. Start all controllers. Found a new one only if no controller or broker holds data. `/ready` has the details."
+  - interval: 30s
+    name: MoldauControllerWithoutQuorum
+    input_series:
+      - series: "moldau_hazards{kind=\"no_quorum\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"no_quorum\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauControllerWithoutQuorum
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauControllerWithoutQuorum
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "no_quorum"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is a controller without a quorum"
+              description: "It knows no leader. Start a majority of the voters with their directories, and check that they reach each other. `/ready` has the details."
+  - interval: 30s
+    name: MoldauVotersMismatch
+    input_series:
+      - series: "moldau_hazards{kind=\"voters_mismatch\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"voters_mismatch\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauVotersMismatch
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauVotersMismatch
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "voters_mismatch"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 disagrees with another controller about the voters"
+              description: "Give all controllers the controller.quorum.voters that the cluster was founded with. Keep their directories. `/ready` has the details."
+  - interval: 30s
+    name: MoldauMetadataDiskStalled
+    input_series:
+      - series: "moldau_hazards{kind=\"metadata_disk_stalled\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"metadata_disk_stalled\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauMetadataDiskStalled
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauMetadataDiskStalled
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "metadata_disk_stalled"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 cannot fsync the metadata log"
+              description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
+  - interval: 30s
+    name: MoldauNoCompleteReplica
+    input_series:
+      - series: "moldau_hazards{kind=\"no_complete_replica\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"no_complete_replica\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauNoCompleteReplica
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauNoCompleteReplica
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "no_complete_replica"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 elects no leader for partitions whose replicas may have lost records"
+              description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
+  - interval: 30s
+    name: MoldauCommittedRecordsAtRisk
+    input_series:
+      - series: "moldau_hazards{kind=\"committed_records_at_risk\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"committed_records_at_risk\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauCommittedRecordsAtRisk
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauCommittedRecordsAtRisk
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "committed_records_at_risk"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 holds committed records that their leader lacks"
+              description: "The leader has lost data. This broker keeps the records. Do not empty its directories. `/ready` has the details."
+  - interval: 30s
+    name: MoldauDuplicateBroker
+    input_series:
+      - series: "moldau_hazards{kind=\"duplicate_broker\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"duplicate_broker\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauDuplicateBroker
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauDuplicateBroker
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "duplicate_broker"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has seen two processes with one broker id"
+              description: "One runs on a copy of the other's directory. Stop the copy, and give a new broker an empty directory and a node.id of its own. `/ready` has the details."
+  - interval: 30s
+    name: MoldauBrokerListenerUnreachable
+    input_series:
+      - series: "moldau_hazards{kind=\"broker_listener_unreachable\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"broker_listener_unreachable\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBrokerListenerUnreachable
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBrokerListenerUnreachable
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "broker_listener_unreachable"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 cannot connect to a living broker"
+              description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."

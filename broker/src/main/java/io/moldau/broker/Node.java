@@ -326,7 +326,8 @@ public final class Node implements AutoCloseable {
                 base.tls()::states,
                 () -> parts.ready().isDone()
                         && !parts.ready().isCompletedExceptionally()
-                        && (broker == null || !broker.isFenced()),
+                        && (broker == null || !broker.isFenced())
+                        && !services.hazards().blocksReadiness(),
                 stopped::get,
                 base.quotas(),
                 new OperatorAccess(base.logins().passwords(), access.access()),

@@ -8,6 +8,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.TimerThread;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,7 +36,8 @@ record NodeBase(
         AccessControl access,
         AdminApis admin,
         ClientQuotas quotas,
-        SpaceWatches spaces) {
+        SpaceWatches spaces,
+        Hazards hazards) {
 
     /// @param controller this node's own, null if it is none
     static NodeBase open(
@@ -95,6 +97,7 @@ record NodeBase(
                 access,
                 admin,
                 settings.clientQuotas(() -> cache.image().quotas(), time),
-                new SpaceWatches(settings, services, resolver, cache, closings));
+                new SpaceWatches(settings, services, resolver, cache, closings),
+                services.hazards());
     }
 }

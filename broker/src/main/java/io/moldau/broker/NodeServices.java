@@ -9,6 +9,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.sasl.LoginMetrics;
 import io.moldau.broker.telemetry.ClientMetricsReceiver;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param random must bear being used by several threads
 /// @param observers told of new metadata after everybody else
+/// @param hazards where the node's parts report what an operator must know; one for each node
 public record NodeServices(
         Time time,
         RandomGenerator random,
@@ -34,7 +36,8 @@ public record NodeServices(
         Meters meters,
         List<MetadataPublisher> observers,
         LogLevels logLevels,
-        FaultHandler faults) {
+        FaultHandler faults,
+        Hazards hazards) {
 
     /// Those who count, each in its part of the node.
     ///
@@ -71,6 +74,18 @@ public record NodeServices(
         observers = List.copyOf(observers);
     }
 
+    /// With hazards of its own, which are written to the log.
+    public NodeServices(
+            Time time,
+            RandomGenerator random,
+            LogStorage storage,
+            Meters meters,
+            List<MetadataPublisher> observers,
+            LogLevels logLevels,
+            FaultHandler faults) {
+        this(time, random, storage, meters, observers, logLevels, faults, new Hazards(NodeServices::log));
+    }
+
     /// Those of a real process. Nothing is counted, and a fault ends the process.
     public static NodeServices real() {
         return new NodeServices(
@@ -85,25 +100,33 @@ public record NodeServices(
 
     /// With others who count and look.
     public NodeServices withMeters(Meters others, List<MetadataPublisher> metadataObservers) {
-        return new NodeServices(time, random, storage, others, metadataObservers, logLevels, faults);
+        return new NodeServices(time, random, storage, others, metadataObservers, logLevels, faults, hazards);
     }
 
     /// With levels that can be changed while the node runs.
     public NodeServices withLogLevels(LogLevels levels) {
-        return new NodeServices(time, random, storage, meters, observers, levels, faults);
+        return new NodeServices(time, random, storage, meters, observers, levels, faults, hazards);
     }
 
     /// With another clock.
     public NodeServices withTime(Time other) {
-        return new NodeServices(other, random, storage, meters, observers, logLevels, faults);
+        return new NodeServices(other, random, storage, meters, observers, logLevels, faults, hazards);
     }
 
     public NodeServices withStorage(LogStorage other) {
-        return new NodeServices(time, random, other, meters, observers, logLevels, faults);
+        return new NodeServices(time, random, other, meters, observers, logLevels, faults, hazards);
     }
 
     public NodeServices withFaults(FaultHandler handler) {
-        return new NodeServices(time, random, storage, meters, observers, logLevels, handler);
+        return new NodeServices(time, random, storage, meters, observers, logLevels, handler, hazards);
+    }
+
+    private static void log(Hazards.Raised hazard, boolean active) {
+        if (active) {
+            LOG.warn("hazard kind={} subject=\"{}\" {}", hazard.kind().label(), hazard.subject(), hazard.text());
+        } else {
+            LOG.info("hazard cleared kind={} subject=\"{}\"", hazard.kind().label(), hazard.subject());
+        }
     }
 
     /// A node that has found itself wrong must not go on: what it would write next could be wrong too.

@@ -7,6 +7,7 @@ import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.ops.admin.AdminServer;
 import io.moldau.ops.metrics.NodeMetrics;
 import io.moldau.ops.state.AdvertisedCheck;
@@ -103,6 +104,10 @@ public final class AdministeredNode implements AutoCloseable {
 
     public Node node() {
         return node;
+    }
+
+    public Hazards hazards() {
+        return metrics.hazards();
     }
 
     /// Where the admin listener is, null if there is none.

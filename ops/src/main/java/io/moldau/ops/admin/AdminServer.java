@@ -16,6 +16,7 @@ import io.moldau.ops.console.ConsoleFiles;
 import io.moldau.ops.json.Json;
 import io.moldau.ops.metrics.Exposition;
 import io.moldau.ops.metrics.NodeMetrics;
+import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.state.BrokerCalls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -169,7 +170,7 @@ public final class AdminServer implements AutoCloseable {
     ///
     /// @param calls how it asks others; the caller closes it
     public void observe(NodeView node, BrokerCalls calls, String version) {
-        observed.set(new Observed(new Api(node, calls, metrics.rates(), version), node.operators()));
+        observed.set(new Observed(new Api(node, calls, metrics.rates(), metrics.hazards(), version), node.operators()));
     }
 
     public int port() {
@@ -296,7 +297,8 @@ public final class AdminServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange, String path, @Nullable Observed node, Rights rights) throws IOException {
         if (node == null) {
-            Answers.Ready not = new Answers.Ready(false, List.of("the node is starting"), List.of());
+            Answers.Ready not =
+                    Answers.Ready.of(List.of("the node is starting"), List.of(), HazardReport.of(metrics.hazards()));
             json(exchange, UNAVAILABLE, path.equals(Api.READY) ? not : new Answers.Failure("the node is starting"));
             return;
         }
@@ -342,7 +344,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void metrics(HttpExchange exchange) throws IOException {
-        if (observed.get() == null) {
+        boolean starting = observed.get() == null;
+        // A start that waits for an operator must be able to fire its alert.
+        if (starting && metrics.hazards().all().isEmpty()) {
             fail(exchange, UNAVAILABLE, "the node is starting");
             return;
         }
@@ -356,7 +360,7 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         try {
-            Exposition exposition = metrics.scrape();
+            Exposition exposition = starting ? metrics.scrapeWhileStarting() : metrics.scrape();
             exchange.sendResponseHeaders(OK, exposition.size());
             try (OutputStream out = exchange.getResponseBody()) {
                 exposition.writeTo(out);

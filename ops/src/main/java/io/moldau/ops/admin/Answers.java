@@ -1,7 +1,9 @@
 package io.moldau.ops.admin;
 
+import io.moldau.ops.report.HazardReport;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the JSON interface answers; `openapi.json` describes the same. A number that is not known is null.
@@ -12,7 +14,19 @@ final class Answers {
     record Live(boolean live) {}
 
     /// @param limits what it cannot do although it serves
-    record Ready(boolean ready, List<String> reasons, List<String> limits) {}
+    record Ready(boolean ready, List<String> reasons, List<String> limits, List<HazardReport> hazards) {
+
+        /// Ready unless there is a reason against it, or a hazard that blocks readiness.
+        static Ready of(List<String> reasons, List<String> limits, List<HazardReport> hazards) {
+            List<String> all = Stream.concat(
+                            hazards.stream()
+                                    .filter(HazardReport::blocksReadiness)
+                                    .map(HazardReport::text),
+                            reasons.stream())
+                    .toList();
+            return new Ready(all.isEmpty(), all, limits, hazards);
+        }
+    }
 
     record Safe(boolean safeToStop, List<String> reasons, int blockedPartitions, boolean quorumBlocked) {}
 

@@ -4,6 +4,7 @@ import io.moldau.broker.NodeView;
 import io.moldau.broker.request.Rights;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.acl.ResourceType;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.ops.metrics.LiveRates;
 import io.moldau.ops.state.BrokerCalls;
 import io.moldau.ops.state.ClusterGroups;
@@ -35,10 +36,10 @@ final class Api {
     private final Routes routes = new Routes();
 
     /// @param calls how the node asks others
-    Api(NodeView node, BrokerCalls calls, LiveRates rates, String version) {
+    Api(NodeView node, BrokerCalls calls, LiveRates rates, Hazards hazards, String version) {
         NodeView.Broker broker = node.broker();
         var leaders = new LeaderReads(node, calls);
-        var observation = new Observation(node, leaders, version);
+        var observation = new Observation(node, leaders, hazards, version);
         var groups = new GroupAnswers(broker == null ? null : new ClusterGroups(node, broker, calls));
         var why = new WhyAnswers(node, observation, groups, new ClusterPicture(node, calls), leaders);
         var configs = new ConfigAnswers(node);

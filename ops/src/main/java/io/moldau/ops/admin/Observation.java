@@ -6,6 +6,7 @@ import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogView;
 import io.moldau.log.dir.LogRecovery;
 import io.moldau.log.space.DirectorySpace;
@@ -15,6 +16,7 @@ import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.report.QuorumReport;
 import io.moldau.ops.state.LeaderReads;
 import io.moldau.ops.state.Leaders;
@@ -47,19 +49,26 @@ final class Observation {
 
     private final NodeView node;
     private final LeaderReads leaders;
+    private final Hazards hazards;
     private final String version;
 
-    Observation(NodeView node, LeaderReads leaders, String version) {
+    Observation(NodeView node, LeaderReads leaders, Hazards hazards, String version) {
+        this.hazards = hazards;
         this.node = node;
         this.leaders = leaders;
         this.version = version;
     }
 
+    List<HazardReport> hazards() {
+        return HazardReport.of(hazards);
+    }
+
     Answers.Ready ready() {
+        List<HazardReport> raised = hazards();
         List<String> reasons = new ArrayList<>();
         if (node.stopping().getAsBoolean()) {
             reasons.add("the node is stopping");
-        } else if (!node.serving().getAsBoolean()) {
+        } else if (!node.serving().getAsBoolean() && raised.stream().noneMatch(HazardReport::blocksReadiness)) {
             reasons.add(
                     node.broker() == null
                             ? "the controller has not joined its quorum"
@@ -79,7 +88,7 @@ final class Observation {
                 .map(DirectorySpace::trouble)
                 .flatMap(Stream::ofNullable)
                 .toList();
-        return new Answers.Ready(reasons.isEmpty(), reasons, limits);
+        return Answers.Ready.of(reasons, limits, raised);
     }
 
     Answers.Safe safeToStop() {

@@ -63,6 +63,10 @@ final class WhyAnswers {
         QuorumReport quorum = observation.quorumReport();
         Picture picture = pictures.take(topic -> true, leader(quorum));
         List<Finding> findings = new ArrayList<>(Diagnosis.quorum(quorum));
+        observation
+                .hazards()
+                .forEach(hazard ->
+                        findings.add(hazard.finding("Node " + node.config().nodeId())));
         findings.addAll(Diagnosis.brokers(picture));
         findings.addAll(Diagnosis.partitions(picture));
         ClusterGroups.Report report = groups.report();

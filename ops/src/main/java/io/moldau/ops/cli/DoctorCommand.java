@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Looks for everything that is wrong with a cluster, or soon will be.",
             "",
             "Partitions, brokers, their addresses, disks, the quorum, groups; and of the nodes whose admin listener is"
-                    + " named or is at its usual place, readiness, advertised addresses, file limit,"
+                    + " named or is at its usual place, readiness, hazards, advertised addresses, file limit,"
                     + " connections that were closed, and clock. The exit status is 1 if there"
                     + " is a problem, and 0 for warnings."
         },
@@ -85,11 +85,25 @@ final class DoctorCommand extends ClusterCommand {
         context().note("looking at groups");
         findings.addAll(groups(cluster, picture));
         findings.addAll(nodes());
+        if (Math.max(1, nodes.size()) < picture.brokers().size()) {
+            context().note("hazards are seen only on the nodes that are named with --node");
+        }
         if (findings.isEmpty()) {
             findings.add(Finding.ok(
                     "Nothing is wrong with " + Words.count(picture.brokers().size(), "broker") + " and "
                             + Words.count(picture.topics().size(), "topic") + "."));
         }
+        return told(findings);
+    }
+
+    /// A node that refuses its metadata, or waits for a decision, serves no client: only its admin listener says why.
+    @Override
+    int failed(ToolException failure) {
+        List<Finding> findings = new ArrayList<>(nodes());
+        if (findings.stream().noneMatch(finding -> finding.severity() == Finding.Severity.PROBLEM)) {
+            throw failure;
+        }
+        findings.add(Finding.problem(String.valueOf(failure.getMessage()), failure.remedy()));
         return told(findings);
     }
 

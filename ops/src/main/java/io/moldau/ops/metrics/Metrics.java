@@ -39,6 +39,10 @@ final class Metrics {
             "roles");
     static final MetricDefinition NODE_READY =
             gauge("moldau_node_ready", "1 while the node serves: what `/ready` says.");
+    static final MetricDefinition HAZARDS = gauge(
+            "moldau_hazards",
+            "Conditions that put data at risk or need an operator, by kind ([safety.md](safety.md#hazards)). `/ready` has the cause and the remedy of each.",
+            "kind");
     static final MetricDefinition BROKER_STATE = gauge(
             "kafka_server_kafkaserver_brokerstate",
             "1 while the node starts, 2 while it checks logs after a crash, 3 while it serves, 6 while it stops; as in"
@@ -61,7 +65,16 @@ final class Metrics {
             LISTENER);
 
     static {
-        area("The node", NODE_INFO, NODE_READY, BROKER_STATE, NODE_TIME, LISTENER_REACHED, SCRAPE_SECONDS, LEFT_OFF);
+        area(
+                "The node",
+                NODE_INFO,
+                NODE_READY,
+                HAZARDS,
+                BROKER_STATE,
+                NODE_TIME,
+                LISTENER_REACHED,
+                SCRAPE_SECONDS,
+                LEFT_OFF);
     }
 
     // ---- requests

@@ -4,7 +4,9 @@ import io.moldau.broker.NodeServices;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.ops.state.GroupLags;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,6 +97,19 @@ public final class NodeMetrics implements AutoCloseable {
         return endpoint().scrape();
     }
 
+    /// What can be said of a node that has not finished its start: it is not ready, and why.
+    public Exposition scrapeWhileStarting() {
+        var samples = new Samples();
+        samples.add(Metrics.NODE_READY, 0);
+        new HazardSource(hazards()).collect(samples);
+        return new Exposition(new ByteArrayOutputStream(), samples);
+    }
+
+    /// Those of the node, from the beginning of its start.
+    public Hazards hazards() {
+        return services.hazards();
+    }
+
     /// What goes through the node now. Thread-safe.
     public LiveRates rates() {
         return rates;
@@ -116,6 +131,7 @@ public final class NodeMetrics implements AutoCloseable {
         }
         List<MetricSource> sources = new ArrayList<>(List.of(
                 new ClusterSource(view, version, reached::get),
+                new HazardSource(hazards()),
                 new ProcessSource(),
                 new CertificateSource(view.certificates()),
                 requests,

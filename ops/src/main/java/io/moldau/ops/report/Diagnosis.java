@@ -174,7 +174,9 @@ public final class Diagnosis {
     public static List<Finding> nodes(List<NodeAnswer> nodes) {
         List<Finding> findings = new ArrayList<>();
         for (NodeAnswer node : nodes) {
-            if (!node.ready()) {
+            List<HazardReport> hazards = HazardReport.read(node.answer());
+            hazards.forEach(hazard -> findings.add(hazard.finding("The node at " + node.url())));
+            if (!node.ready() && hazards.stream().noneMatch(HazardReport::blocksReadiness)) {
                 findings.add(Finding.problem(
                         "The node at " + node.url() + " is not ready: " + node.answer(),
                         "Its log says what it waits for."));

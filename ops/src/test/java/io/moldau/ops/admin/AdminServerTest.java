@@ -10,6 +10,7 @@ import io.moldau.broker.NodeView;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.metrics.NodeMetrics;
 import io.moldau.ops.node.NodeProcess;
@@ -52,8 +53,15 @@ class AdminServerTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final List<String> MAY_BE_EMPTY =
-            List.of("observers", "reasons", "limits", "eligible", "silentBrokers", "synonyms", "replica/why.findings");
+    private static final List<String> MAY_BE_EMPTY = List.of(
+            "observers",
+            "reasons",
+            "limits",
+            "hazards",
+            "eligible",
+            "silentBrokers",
+            "synonyms",
+            "replica/why.findings");
 
     @TempDir
     Path folder;
@@ -62,6 +70,7 @@ class AdminServerTest {
     void everyAnswerIsAsTheDescriptionSays() throws Exception {
         try (var node = node("http://127.0.0.1:0");
                 var client = HttpClient.newHttpClient()) {
+            node.hazards().raise(Hazard.DUPLICATE_BROKER, "broker 2", "Stop the copy.");
             try (var reader = use(node)) {
                 lookAtEverything(node, client);
             }
@@ -120,7 +129,7 @@ class AdminServerTest {
         List<String> served = new ArrayList<>(List.of(Api.LIVE, Api.METRICS, Api.DESCRIPTION));
         try (var calls = new BrokerCalls(view);
                 var metrics = new NodeMetrics(view.config(), NodeServices.real(), "test")) {
-            served.addAll(new Api(view, calls, metrics.rates(), "test").templates());
+            served.addAll(new Api(view, calls, metrics.rates(), metrics.hazards(), "test").templates());
         }
         return served;
     }
@@ -221,6 +230,24 @@ class AdminServerTest {
             }
             assertThat(get(client, node, "/api/v1/findings").body()).contains("\"worst\":\"ok\"");
             assertThat(get(client, node, "/api/v1/groups/none").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void aHazardShowsInReadinessMetricsAndFindings() throws Exception {
+        try (var node = node("http://127.0.0.1:0");
+                var client = HttpClient.newHttpClient()) {
+            node.hazards().raise(Hazard.DUPLICATE_BROKER, "broker 2", "Stop the copy.");
+            assertThat(get(client, node, "/ready").statusCode()).isEqualTo(200);
+            assertThat(get(client, node, "/api/v1/findings").body()).contains("duplicate_broker", "Stop the copy.");
+
+            node.hazards().raise(Hazard.VOTERS_MISMATCH, "", "Use the old list.");
+
+            var ready = get(client, node, "/ready");
+            assertThat(ready.statusCode()).isEqualTo(503);
+            assertThat(ready.body()).contains("\"reasons\":[\"Use the old list.\"]");
+            assertThat(get(client, node, "/metrics").body())
+                    .contains("moldau_hazards{kind=\"voters_mismatch\"} 1", "moldau_node_ready 0");
         }
     }
 

@@ -2,6 +2,7 @@ package io.moldau.ops.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.hazard.Hazard;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +28,13 @@ class DashboardsTest {
 
         assertThat(known).containsAll(asked);
         assertThat(asked).hasSizeGreaterThan(80);
+    }
+
+    @Test
+    void everyHazardHasAnAlert() throws IOException {
+        for (Hazard kind : Hazard.values()) {
+            assertThat(Dashboards.alertQueries()).contains("moldau_hazards{kind=\"" + kind.label() + "\"} > 0");
+        }
     }
 
     @Test

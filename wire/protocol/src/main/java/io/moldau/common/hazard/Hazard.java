@@ -1,0 +1,51 @@
+package io.moldau.common.hazard;
+
+import java.util.Locale;
+
+/// The kinds of condition that an operator must hear about. Each has an alert rule and a row in `ops/docs/safety.md`.
+public enum Hazard {
+    /// The controllers hold metadata of another incarnation of the cluster than this node's directories.
+    FOREIGN_METADATA(true),
+    /// The controllers hold older metadata than this node has seen, as after a restore from a backup.
+    STALE_METADATA(true),
+    /// Logs that the metadata does not know were set aside.
+    STRAY_LOGS(false),
+    /// A starting broker has no metadata yet.
+    WAITING_FOR_CONTROLLER(true),
+    /// One of the configured controllers belongs to another cluster; the others are used.
+    FOREIGN_CONTROLLER(false),
+    /// A voter without its log waits for a leader to bring it up to date.
+    VOTER_RECOVERING(true),
+    /// An empty controller has no evidence that it may found a cluster.
+    QUORUM_NOT_FOUNDED(true),
+    /// A controller knows no leader of the quorum.
+    NO_QUORUM(true),
+    /// Controllers disagree about who the voters are.
+    VOTERS_MISMATCH(true),
+    /// An fsync of the metadata log does not return.
+    METADATA_DISK_STALLED(true),
+    /// A partition has no leader because no available replica is known to be complete.
+    NO_COMPLETE_REPLICA(false),
+    /// A leader lacks records that this replica knows to be committed.
+    COMMITTED_RECORDS_AT_RISK(false),
+    /// Two processes claim one broker id.
+    DUPLICATE_BROKER(false),
+    /// The controller cannot connect to a broker that sends heartbeats.
+    BROKER_LISTENER_UNREACHABLE(false);
+
+    private final boolean blocksReadiness;
+
+    Hazard(boolean blocksReadiness) {
+        this.blocksReadiness = blocksReadiness;
+    }
+
+    /// Whether `/ready` is 503 while it is raised.
+    public boolean blocksReadiness() {
+        return blocksReadiness;
+    }
+
+    /// The name in metrics, JSON and the log.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

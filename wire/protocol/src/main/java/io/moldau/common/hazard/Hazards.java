@@ -1,0 +1,72 @@
+package io.moldau.common.hazard;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The hazards that are raised on one node: the single source for its log, `/ready`, metrics and `doctor`. Thread-safe.
+public final class Hazards {
+
+    /// Of one kind; a caller with a subject for each partition should raise one summary instead.
+    static final int MAX_SUBJECTS = 100;
+
+    /// @param subject what it is about, such as a directory or a node; empty for the node as a whole
+    /// @param text the cause, and a remedy that does no harm
+    public record Raised(Hazard kind, String subject, String text) {}
+
+    /// Called for each change, under the monitor of [Hazards], so that changes are reported in order.
+    @FunctionalInterface
+    public interface Listener {
+        /// @param active true when it was raised or its text changed, false when it was cleared
+        void changed(Raised hazard, boolean active);
+    }
+
+    private final Listener listener;
+    private final Map<Hazard, Map<String, Raised>> raised = new EnumMap<>(Hazard.class);
+
+    /// Without a listener.
+    public Hazards() {
+        this((_, _) -> {});
+    }
+
+    public Hazards(Listener listener) {
+        this.listener = listener;
+    }
+
+    /// Raising it again with the same text changes nothing, so a periodic check may call this every time.
+    public synchronized void raise(Hazard kind, String subject, String causeAndRemedy) {
+        Map<String, Raised> ofKind = raised.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
+        if (ofKind.size() >= MAX_SUBJECTS && !ofKind.containsKey(subject)) {
+            return;
+        }
+        var hazard = new Raised(kind, subject, causeAndRemedy);
+        if (!hazard.equals(ofKind.put(subject, hazard))) {
+            listener.changed(hazard, true);
+        }
+    }
+
+    public synchronized void clear(Hazard kind, String subject) {
+        Map<String, Raised> ofKind = raised.get(kind);
+        Raised cleared = ofKind == null ? null : ofKind.remove(subject);
+        if (cleared != null) {
+            listener.changed(cleared, false);
+        }
+    }
+
+    /// In the order of their kinds.
+    public synchronized List<Raised> all() {
+        List<Raised> all = new ArrayList<>();
+        raised.values().forEach(ofKind -> all.addAll(ofKind.values()));
+        return all;
+    }
+
+    public synchronized int count(Hazard kind) {
+        return raised.getOrDefault(kind, Map.of()).size();
+    }
+
+    public boolean blocksReadiness() {
+        return all().stream().anyMatch(hazard -> hazard.kind().blocksReadiness());
+    }
+}
