@@ -16,12 +16,16 @@ import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.DirectoryEvidence;
 import io.moldau.broker.lifecycle.RegistrationGate;
+import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.net.PooledMemory;
+import io.moldau.broker.replica.KeptRecords;
+import io.moldau.broker.replica.LeaderlessReplicas;
 import io.moldau.broker.replica.RecoveryGate;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.request.NodeRequestHandler;
@@ -81,6 +85,7 @@ final class BrokerRole {
 
     private final LogDirs logDirs;
     private final BrokerRegistrar registrar;
+    private final DirectoryEvidence evidence;
     private final PooledMemory memory;
     private final HungUpBrokers hungUp;
     private final Replicas replicas;
@@ -121,6 +126,7 @@ final class BrokerRole {
                 services.meters().logs());
         this.memory = new PooledMemory(base.loops());
         this.incarnation = Uuid.random(services.random());
+        this.evidence = new DirectoryEvidence(config.nodeId(), incarnation, logDirs);
         ScheduledExecutorService lifecycle = NodeThreads.scheduler("moldau-lifecycle");
         this.registrar = new BrokerRegistrar(
                 settings.timing(),
@@ -129,6 +135,10 @@ final class BrokerRole {
                 this::registration,
                 lifecycle,
                 services.time());
+        registrar.addToHeartbeats(evidence::addTo);
+        var _ = registrar
+                .expelled()
+                .thenAccept(reason -> services.faults().handle("broker registration", new StartException(reason)));
         closings.add("logs", () -> logDirs.close(registrar.brokerEpoch()));
         base.spaces().watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
         FlushThreads flushers =
@@ -151,7 +161,8 @@ final class BrokerRole {
                         base.background(),
                         flushers,
                         services.faults(),
-                        services.meters().replicas()));
+                        services.meters().replicas(),
+                        new KeptRecords(logDirs, services.storage(), base.hazards())));
         logDirs.onOffline(failed -> directoryFailed(failed.path()));
         closings.add("partitions", replicas.partitions());
         closings.add("replica fetchers", replicas);
@@ -239,9 +250,14 @@ final class BrokerRole {
         CordonedDirectories cordoned = new CordonedDirectories(directoryIds, base.resolver(), logDirs, registrar);
         cordoned.apply(base.cache().image().configs());
         List<MetadataPublisher> behindTheGate = new ArrayList<>();
+        behindTheGate.add(evidence);
         // Before new replicas are placed.
         behindTheGate.add(cordoned);
         behindTheGate.addAll(replicas.publishers(base.resolver()));
+        var leaderless =
+                new LeaderlessReplicas(replicas.partitions(), logDirs, base.hazards(), registrar::heartbeatNow);
+        registrar.addToHeartbeats(leaderless::addTo);
+        behindTheGate.add(leaderless);
         behindTheGate.addAll(coordinators.publishers());
         RecoveryGate gate = new RecoveryGate(logDirs.recovery(), loop, behindTheGate);
         replicas.renewLogs(gate);
@@ -330,8 +346,12 @@ final class BrokerRole {
                 .addAllCordonedLogDirs(MetadataRecords.ids(
                         CordonedDirectories.ids(directoryIds, config.get(LogKeys.CORDONED_LOG_DIRS))))
                 .setPreviousBrokerEpoch(logDirs.previousBrokerEpoch());
+        evidence.addTo(request);
         for (Endpoint endpoint : Advertised.endpoints(config, base.listeners().bound())) {
-            if (!config.isControllerListener(endpoint.listenerName())) {
+            if (endpoint.listenerName().equals(config.interBrokerListener())) {
+                // Controllers probe the first one.
+                request.addEndpoints(0, MetadataRecords.endpoint(endpoint));
+            } else if (!config.isControllerListener(endpoint.listenerName())) {
                 request.addEndpoints(MetadataRecords.endpoint(endpoint));
             }
         }

@@ -7,6 +7,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.ControllerAddress;
 import io.moldau.broker.controller.ControllerRequests;
 import io.moldau.broker.controller.Controllers;
+import io.moldau.broker.controller.ListenerProbe;
 import io.moldau.broker.controller.PeerRaftTransport;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
@@ -14,7 +15,6 @@ import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.ClusterView;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.peer.PeerClients;
-import io.moldau.broker.peer.Reachability;
 import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.ApiException;
@@ -261,9 +261,8 @@ final class ControllerRole implements AutoCloseable {
     }
 
     private LivenessProbe probe() {
-        return (listener, timeoutMs) -> peers.thenCompose(
-                        connections -> connections.probe(listener.host(), listener.port(), timeoutMs))
-                .thenApply(seen -> seen == Reachability.REFUSED);
+        return new ListenerProbe((listener, timeoutMs) ->
+                peers.thenCompose(connections -> connections.probe(listener.host(), listener.port(), timeoutMs)));
     }
 
     /// Done when this node is a member of the quorum, whether that has a leader or not.

@@ -12,6 +12,7 @@ import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.replica.AlterPartitionSender;
 import io.moldau.broker.replica.DirectoryAssignments;
 import io.moldau.broker.replica.Durability;
+import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderState;
 import io.moldau.broker.replica.LogRenewal;
 import io.moldau.broker.replica.PartitionChangesPublisher;
@@ -78,7 +79,8 @@ final class Replicas implements AutoCloseable {
             Executor background,
             Function<Path, Executor> flushers,
             FaultHandler faults,
-            ReplicaMetrics metrics) {}
+            ReplicaMetrics metrics,
+            KeptRecords kept) {}
 
     private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -131,7 +133,8 @@ final class Replicas implements AutoCloseable {
                         TimeUnit.MILLISECONDS.toNanos(config.get(ReplicationKeys.REPLICA_LAG_TIME_MAX_MS)),
                         new Brokers(services.image()),
                         leaderThrottle,
-                        followerThrottle),
+                        followerThrottle,
+                        services.kept()),
                 services.metrics());
         this.assignments = assignments(partitions, services);
         this.moves = new ReplicaMoves(
@@ -335,6 +338,7 @@ final class Replicas implements AutoCloseable {
     /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.
     void checkFollowers() {
         partitions.checkFollowers();
+        services.kept().check();
         LogRenewal renewing = renewal;
         if (renewing != null) {
             renewing.look();

@@ -28,11 +28,14 @@ import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.BrokerRegistrar.BrokerTiming;
+import io.moldau.broker.lifecycle.DirectoryEvidence;
 import io.moldau.broker.lifecycle.RegistrationGate;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.replica.AlterPartitionSender;
+import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderState;
+import io.moldau.broker.replica.LeaderlessReplicas;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.Replication;
@@ -47,6 +50,7 @@ import io.moldau.broker.transaction.TransactionVerification;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Timer;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.clean.CleanerConfig;
@@ -246,6 +250,7 @@ final class SimulatedNode extends Machine {
         private final @Nullable SimulatedQuorum member;
         private final @Nullable LocalController local;
         private final @Nullable Broker broker;
+        private final Hazards hazards = new Hazards();
         private boolean stopping;
 
         Process() {
@@ -305,7 +310,8 @@ final class SimulatedNode extends Machine {
                     ControllerMetrics.NONE,
                     faults,
                     (listener, timeoutMs) ->
-                            cluster.network().probe(SimulatedNode.this, cluster.nodeOf(listener.host()), timeoutMs));
+                            cluster.network().probe(SimulatedNode.this, cluster.nodeOf(listener.host()), timeoutMs),
+                    hazards);
         }
 
         private Broker newBroker() {
@@ -330,11 +336,16 @@ final class SimulatedNode extends Machine {
             var cache = new MetadataCache(timer);
             var memory = new HeapMemory();
             Uuid incarnation = Uuid.random(random);
+            var evidence = new DirectoryEvidence(id(), incarnation, logDirs);
             var registrar = new BrokerRegistrar(
                     TIMING,
                     link,
                     id(),
-                    () -> registration(incarnation, logDirs.previousBrokerEpoch()),
+                    () -> {
+                        var request = registration(incarnation, logDirs.previousBrokerEpoch()).toBuilder();
+                        evidence.addTo(request);
+                        return request.build();
+                    },
                     thread("lifecycle"),
                     SimulatedNode.this);
             var alterPartition = new AlterPartitionSender(
@@ -347,10 +358,14 @@ final class SimulatedNode extends Machine {
                     new TailCache(memory, 1 << 20, 1 << 16),
                     faults,
                     new Replication(
-                            alterPartition,
-                            background,
-                            TimeUnit.MILLISECONDS.toNanos(MAX_LAG_MS),
-                            new KnownBrokers(cache)));
+                                    alterPartition,
+                                    background,
+                                    TimeUnit.MILLISECONDS.toNanos(MAX_LAG_MS),
+                                    new KnownBrokers(cache))
+                            .withTruncationGuard(new KeptRecords(logDirs, disk, hazards)));
+            var leaderless = new LeaderlessReplicas(partitions, logDirs, hazards, registrar::heartbeatNow);
+            registrar.addToHeartbeats(evidence::addTo);
+            registrar.addToHeartbeats(leaderless::addTo);
             var fetchers = new ReplicaFetchers(
                     partitions,
                     registrar::brokerEpoch,
@@ -418,10 +433,12 @@ final class SimulatedNode extends Machine {
                                     id(),
                                     incarnation,
                                     List.of(
+                                            evidence,
                                             new StrayLogs(id(), logDirs),
                                             new PartitionChangesPublisher(
                                                     partitions, (image, topic) -> scenario.settings(topic)),
                                             fetchers,
+                                            leaderless,
                                             new GroupMetadataPublisher(id(), groups),
                                             new TransactionMetadataPublisher(id(), transactions))),
                             registrar,

@@ -201,8 +201,8 @@ final class BrokerLifecycle {
         return List.of(heartbeat());
     }
 
-    /// A log directory failed, and the controller has to move its leaders, or others are cordoned
-    /// or full than before. The shell puts it into every heartbeat from now on.
+    /// A log directory failed, and the controller has to move its leaders, or there is other news that the shell puts
+    /// into every heartbeat from now on.
     List<Effect> onDirectoriesChanged() {
         if (state == State.DONE || brokerEpoch < 0) {
             return List.of();

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +57,14 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// Log directories whose disk is full, in every heartbeat. Owned by the executor.
     private List<Uuid> fullDirectories = List.of();
 
+    /// The controller's, to be repeated in heartbeats; 0 if there is none. Owned by the executor.
+    private long challenge;
+
+    /// Owned by the executor.
+    private boolean wasRegistered;
+
+    private final List<Consumer<BrokerHeartbeatRequest.Builder>> heartbeatParts = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<String> expelled = new CompletableFuture<>();
     private volatile long brokerEpoch = -1;
     private volatile boolean fenced = true;
     private @Nullable ScheduledFuture<?> wakeUp;
@@ -84,6 +94,26 @@ public final class BrokerRegistrar implements MetadataPublisher {
 
     /// The settings of the broker's session with the controller, in milliseconds.
     public record BrokerTiming(long heartbeatMs, long sessionMs, long registrationMs) {}
+
+    /// Has `part` add to every heartbeat, on the executor's thread. It must not block.
+    public void addToHeartbeats(Consumer<BrokerHeartbeatRequest.Builder> part) {
+        heartbeatParts.add(part);
+    }
+
+    /// Sends the next heartbeat without waiting for the interval.
+    public void heartbeatNow() {
+        try {
+            executor.execute(() -> carryOut(lifecycle.onDirectoriesChanged()));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("heartbeat requested while stopping", e);
+        }
+    }
+
+    /// Completes with the reason if the controller refuses for good a broker that was [#ready] before, as when another
+    /// process has taken its id. The process must end then: it still serves by the metadata it had.
+    public CompletableFuture<String> expelled() {
+        return expelled;
+    }
 
     public void start() {
         executor.execute(() -> carryOut(lifecycle.start()));
@@ -196,7 +226,9 @@ public final class BrokerRegistrar implements MetadataPublisher {
                     cancelWakeUp();
                     LOG.error("broker not registered node={} reason=\"{}\"", brokerId, message);
                     stopped.complete(null);
-                    ready.completeExceptionally(new StartException(message));
+                    if (!ready.completeExceptionally(new StartException(message))) {
+                        expelled.complete(message);
+                    }
                 }
             }
         }
@@ -204,12 +236,15 @@ public final class BrokerRegistrar implements MetadataPublisher {
 
     private void register() {
         controller
-                .register(registration.get())
+                .register(registration.get().toBuilder()
+                        .setWasRegistered(wasRegistered)
+                        .build())
                 .whenCompleteAsync((response, failure) -> carryOut(onRegistration(response, failure)), executor);
     }
 
     private List<Effect> onRegistration(@Nullable RegisterBrokerResponse response, @Nullable Throwable failure) {
         if (response != null && response.getErrorCode() == 0) {
+            wasRegistered = true;
             return lifecycle.onRegistered(response.getBrokerEpoch());
         }
         Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);
@@ -221,9 +256,10 @@ public final class BrokerRegistrar implements MetadataPublisher {
     }
 
     private void heartbeat(Effect.Heartbeat heartbeat) {
+        var request = BrokerHeartbeatRequest.newBuilder().setChallenge(challenge);
+        heartbeatParts.forEach(part -> part.accept(request));
         controller
-                .heartbeat(BrokerHeartbeatRequest.newBuilder()
-                        .setBrokerId(brokerId)
+                .heartbeat(request.setBrokerId(brokerId)
                         .setBrokerEpoch(heartbeat.brokerEpoch())
                         .setCurrentMetadataIndex(heartbeat.metadataOffset())
                         .setWantFence(heartbeat.wantFence())
@@ -238,6 +274,10 @@ public final class BrokerRegistrar implements MetadataPublisher {
     private List<Effect> onHeartbeat(@Nullable BrokerHeartbeatResponse response, @Nullable Throwable failure) {
         long now = time.nanoseconds();
         if (response != null && response.getErrorCode() == 0) {
+            if (response.getChallenge() != 0 && response.getChallenge() != challenge) {
+                heartbeatNow();
+            }
+            challenge = response.getChallenge();
             return lifecycle.onHeartbeat(response.getIsFenced(), response.getShouldShutDown(), now);
         }
         Errors error = response != null ? Errors.forCode((short) response.getErrorCode()) : error(failure);

@@ -115,6 +115,10 @@ public final class Partition {
     /// The leader's high watermark as a follower heard it last, -1 if it has not.
     private volatile long leaderHighWatermark = -1L;
 
+    /// Owned by the mailbox: the leader that the end of the log was fetched from, -1 if unknown or another has led
+    /// since.
+    private int fetchedFrom = -1;
+
     private volatile boolean retired;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
@@ -207,6 +211,7 @@ public final class Partition {
                 raise(state.onDurable(durableEnd()));
                 proposeExpansion(state);
             } else {
+                fetchedFrom = -1;
                 log.beginEpoch(registration.leaderEpoch());
                 var state = new LeaderState(
                         services.localId(),
@@ -255,6 +260,11 @@ public final class Partition {
 
     /// Inside the mailbox.
     private void follow(int leaderEpoch, int leader, Errors reason) {
+        // One epoch without a leader lies between two terms of a restarted one; a larger gap may hide another leader.
+        if (leaderEpoch > role.leaderEpoch() + 2
+                || (leader != PartitionRegistration.NO_LEADER && leader != fetchedFrom)) {
+            fetchedFrom = -1;
+        }
         role = new Role.Follower(leaderEpoch, leader);
         tail.clear();
         failWaits(reason);
@@ -787,6 +797,7 @@ public final class Partition {
                     this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
                         appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
+                        fetchedFrom = term.leaderId();
                     }
                     raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
                 });
@@ -864,6 +875,7 @@ public final class Partition {
                         term.leaderId(),
                         term.leaderEpoch());
             }
+            keepAcknowledged(term, offset);
             log.truncateTo(offset);
             afterCut();
         });
@@ -881,9 +893,22 @@ public final class Partition {
                     log.view().logEndOffset(),
                     term.leaderId(),
                     term.leaderEpoch());
+            keepAcknowledged(term, offset);
             log.truncateFullyAndStartAt(offset);
             afterCut();
         });
+    }
+
+    /// Inside the mailbox, before the records from `offset` on are removed. A follower's high watermark trails the
+    /// leader's, so what a leader has sent and no longer has may have been acknowledged too; unless it acknowledges
+    /// only what it has fsynced.
+    private void keepAcknowledged(FollowerTerm term, long offset) {
+        LogView view = log.view();
+        long from = Math.max(offset, view.logStartOffset());
+        long suspectUpTo = fetchedFrom == term.leaderId() && !mustForce() ? view.logEndOffset() : highWatermark;
+        if (from < suspectUpTo) {
+            services.replication().truncations().keep(log, from, term);
+        }
     }
 
     /// Inside the mailbox.

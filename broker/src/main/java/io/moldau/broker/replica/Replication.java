@@ -15,6 +15,7 @@ import java.util.function.Function;
 /// @param eligibility who may join an ISR; must be quick
 /// @param leaderThrottle of what is sent to followers that are not in sync
 /// @param followerThrottle of what is fetched from leaders as long as this replica is behind
+/// @param truncations keeps acknowledged records that a leader lacks
 public record Replication(
         IsrProposals isrProposals,
         Executor background,
@@ -22,11 +23,37 @@ public record Replication(
         long maxLagNanos,
         Eligibility eligibility,
         ReplicationThrottle leaderThrottle,
-        ReplicationThrottle followerThrottle) {
+        ReplicationThrottle followerThrottle,
+        TruncationGuard truncations) {
 
     /// For partitions with one replica.
     public static final Replication NONE = new Replication(
             (partition, proposal) -> {}, Runnable::run, TimeUnit.SECONDS.toNanos(30), (brokerId, brokerEpoch) -> true);
+
+    /// Truncates without keeping a copy.
+    public Replication(
+            IsrProposals isrProposals,
+            Executor background,
+            Function<Path, Executor> flushers,
+            long maxLagNanos,
+            Eligibility eligibility,
+            ReplicationThrottle leaderThrottle,
+            ReplicationThrottle followerThrottle) {
+        this(
+                isrProposals,
+                background,
+                flushers,
+                maxLagNanos,
+                eligibility,
+                leaderThrottle,
+                followerThrottle,
+                TruncationGuard.NONE);
+    }
+
+    public Replication withTruncationGuard(TruncationGuard guard) {
+        return new Replication(
+                isrProposals, background, flushers, maxLagNanos, eligibility, leaderThrottle, followerThrottle, guard);
+    }
 
     /// Without throttles and without threads for each directory.
     public Replication(IsrProposals isrProposals, Executor background, long maxLagNanos, Eligibility eligibility) {

@@ -20,12 +20,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +66,9 @@ final class LogDirectory implements LogJournal {
     private final Map<TopicPartition, LogSummary> found;
     private final CleanerCheckpoint cleaned;
     private final DirectorySpace space;
+    // A log announces only its first change after each save, so it counts as being written to until the next.
+    private volatile boolean writtenSinceSave;
+    private final AtomicBoolean writtenSinceAsked = new AtomicBoolean();
 
     private LogDirectory(
             LogStorage storage,
@@ -237,10 +243,30 @@ final class LogDirectory implements LogJournal {
         return found;
     }
 
+    /// Those of [#found] that have no folder: somebody removed it.
+    List<TopicIdPartition> missingFolders() {
+        try {
+            var names = found.isEmpty() ? Set.<String>of() : new HashSet<>(storage.list(path));
+            return found.entrySet().stream()
+                    .filter(it -> !names.contains(it.getKey().toString()))
+                    .map(it -> identity(it.getKey(), it.getValue()))
+                    .toList();
+        } catch (IOException e) {
+            fail("Listing the partitions failed", e);
+            return List.of();
+        }
+    }
+
+    /// Whether a log may have been written to since the last call.
+    boolean takeWritten() {
+        return writtenSinceAsked.getAndSet(false) || writtenSinceSave;
+    }
+
     // ---- what logs report
 
     @Override
     public void beforeFirstChange(PartitionLog log) throws IOException {
+        writtenSinceSave = true;
         space.withRoom(() -> {
             openJournal().dirty(log.topicPartition(), log.topicId());
             return log;
@@ -379,6 +405,10 @@ final class LogDirectory implements LogJournal {
     void save(Iterable<PartitionLog> logs) {
         if (!isOnline()) {
             return;
+        }
+        if (writtenSinceSave) {
+            writtenSinceSave = false;
+            writtenSinceAsked.set(true);
         }
         var changed = new boolean[1];
         for (var log : logs) {

@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -64,6 +65,8 @@ public final class LogDirs implements AutoCloseable {
     private final LogCleaner cleaner;
     private final LogScrubber scrubber;
     private LogRecovery recovery;
+    private RunMarks runMarks;
+    private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
     /// Where partitions are to be that are not here yet (KIP-113).
     private final Map<TopicPartition, Path> preferred;
@@ -78,6 +81,7 @@ public final class LogDirs implements AutoCloseable {
         this.cleaner = new LogCleaner(this, environment.time(), environment.metrics());
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
         this.recovery = new LogRecovery(Map.of(), 1, environment.time(), environment.metrics());
+        this.runMarks = new RunMarks(storage, List.of());
         this.moves = new LogDirMoves(new Directories(), environment);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
             @Override
@@ -160,6 +164,7 @@ public final class LogDirs implements AutoCloseable {
         if (dirs.directories.stream().noneMatch(LogDirectory::isOnline)) {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
+        dirs.runMarks = new RunMarks(storage, dirs.directories);
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery();
         return dirs;
@@ -180,6 +185,7 @@ public final class LogDirs implements AutoCloseable {
 
     private void adopt(LogDirectory directory) {
         long nowMs = environment.time().milliseconds();
+        missingFolders.addAll(directory.missingFolders());
         directory.found().forEach((partition, summary) -> {
             var log = new PartitionLog(
                     LogDirectory.identity(partition, summary),
@@ -229,11 +235,27 @@ public final class LogDirs implements AutoCloseable {
         for (var directory : directories) {
             inDoubt.put(
                     directory,
-                    logsIn(directory).stream().filter(PartitionLog::isInDoubt).toList());
+                    logsIn(directory).stream()
+                            .filter(log -> log.isInDoubt() || lacksFolder(log))
+                            .toList());
         }
         var begun = new LogRecovery(inDoubt, config.recoveryThreads(), environment.time(), environment.metrics());
         begun.start();
         return begun;
+    }
+
+    private boolean lacksFolder(PartitionLog log) {
+        return missingFolders.contains(new TopicIdPartition(log.topicId(), log.topicPartition()));
+    }
+
+    /// The partitions that a directory remembered when it was opened, and whose folder was gone.
+    public Set<TopicIdPartition> missingFolders() {
+        return Collections.unmodifiableSet(missingFolders);
+    }
+
+    /// What the directories record about the process that uses them.
+    public RunMarks runMarks() {
+        return runMarks;
     }
 
     /// Which logs are still being made sound after a crash.
@@ -243,6 +265,7 @@ public final class LogDirs implements AutoCloseable {
 
     private void onFailure(LogDirState.Offline state) {
         environment.metrics().directoryOffline(state.path());
+        runMarks.failed(state.path());
         listeners.forEach(listener -> listener.accept(state));
     }
 
@@ -496,6 +519,7 @@ public final class LogDirs implements AutoCloseable {
 
     /// One round of upkeep, as [LogMaintenance#runOnce].
     public void runMaintenance(long nowMs) {
+        runMarks.advance();
         maintenance.runOnce(nowMs);
     }
 

@@ -36,6 +36,12 @@ public interface LogStorage {
 
     long lastModifiedMs(Path path) throws IOException;
 
+    /// A word without spaces that changes whenever the file is written, and that a copy of the file does not share as
+    /// far as the file system can tell them apart.
+    default String stamp(Path path) throws IOException {
+        return Long.toString(lastModifiedMs(path));
+    }
+
     /// Whether the byte can be read without waiting for a disk. Reads nothing.
     default boolean isCached(Path path, long position) throws IOException {
         return true;

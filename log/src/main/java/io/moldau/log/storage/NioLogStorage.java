@@ -81,6 +81,16 @@ public final class NioLogStorage implements LogStorage {
     }
 
     @Override
+    public String stamp(Path path) throws IOException {
+        if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return LogStorage.super.stamp(path);
+        }
+        // No tool can set the change time, so it differs even where a copy gets the same inode.
+        var attributes = Files.readAttributes(path, "unix:dev,ino,ctime");
+        return attributes.get("dev") + "/" + attributes.get("ino") + "/" + attributes.get("ctime");
+    }
+
+    @Override
     public long lastModifiedMs(Path path) throws IOException {
         return Files.getLastModifiedTime(path).toMillis();
     }

@@ -18,6 +18,12 @@ public interface LivenessProbe {
     /// that fails counts as false.
     CompletableFuture<Boolean> isGone(Endpoint listener, long timeoutMs);
 
+    /// Answers whether the listener accepted a connection, under the same terms. [#isGone] is believed only of a
+    /// listener that has.
+    default CompletableFuture<Boolean> accepts(Endpoint listener, long timeoutMs) {
+        return isGone(listener, timeoutMs).thenApply(gone -> !gone);
+    }
+
     /// Never proves anything.
     static LivenessProbe none() {
         return (listener, timeoutMs) -> CompletableFuture.completedFuture(false);

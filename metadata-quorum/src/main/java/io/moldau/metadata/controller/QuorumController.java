@@ -5,6 +5,7 @@ import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
 import io.moldau.metadata.controller.op.AlterClientQuotas;
@@ -32,6 +33,7 @@ import io.moldau.metadata.controller.op.UnregisterBroker;
 import io.moldau.metadata.controller.op.UpdateFeatures;
 import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
@@ -100,6 +102,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
@@ -133,9 +136,6 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// On a network that works a machine refuses in a fraction of this.
-    private static final long PROBE_TIMEOUT_MS = 500;
-
     /// What the controller asks itself to do has no deadline of its own.
     private static final long INTERNAL_DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -148,7 +148,6 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private final RandomGenerator random;
     private final ControllerMetrics metrics;
     private final FaultHandler faults;
-    private final LivenessProbe probe;
 
     private final CreateTopics createTopics;
     private final DeleteTopics deleteTopics;
@@ -176,6 +175,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
     private final AtomicInteger queued = new AtomicInteger();
     private final CompletableFuture<Void> firstActive = new CompletableFuture<>();
+    private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
     private volatile boolean active;
     private volatile int leaderId = -1;
 
@@ -184,6 +184,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private final ArrayDeque<Pending<?>> queue = new ArrayDeque<>();
     private final BrokerHeartbeats heartbeats;
     private final CrashDetector crashes;
+    private final BrokerWatch watch;
+    private final ReplicaReports reports = new ReplicaReports();
+    private final BrokerProcesses processes = new BrokerProcesses();
     private final MutationQuotas mutationQuotas;
     private int epoch = INACTIVE;
     /// The image after our last batch: what the next operation is computed on.
@@ -195,6 +198,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private long nextTokenSweepNanos;
     private EventLoop.@Nullable Timer tick;
     private EventLoop.@Nullable Timer probeTimer;
+    private EventLoop.@Nullable Timer watchTimer;
     private boolean closed;
 
     /// An operation, as a function of the state.
@@ -292,6 +296,36 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             ControllerMetrics metrics,
             FaultHandler faults,
             LivenessProbe probe) {
+        this(
+                nodeId,
+                clusterId,
+                settings,
+                quorum,
+                loop,
+                time,
+                random,
+                validator,
+                describer,
+                metrics,
+                faults,
+                probe,
+                new Hazards());
+    }
+
+    public QuorumController(
+            int nodeId,
+            Uuid clusterId,
+            ControllerSettings settings,
+            MetadataQuorum quorum,
+            EventLoop loop,
+            Time time,
+            RandomGenerator random,
+            ConfigValidator validator,
+            TopicConfigDescriber describer,
+            ControllerMetrics metrics,
+            FaultHandler faults,
+            LivenessProbe probe,
+            Hazards hazards) {
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.settings = settings;
@@ -301,7 +335,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.random = random;
         this.metrics = metrics;
         this.faults = faults;
-        this.probe = probe;
+        this.watch = new BrokerWatch(nodeId, settings.interBrokerListener(), probe, this::signal, time, hazards);
         var placer = new StripedReplicaPlacer();
         this.createTopics = new CreateTopics(settings, placer, validator, describer, random);
         this.deleteTopics = new DeleteTopics(settings);
@@ -309,14 +343,14 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.alterConfigs = new AlterConfigs(validator, settings);
         this.createAcls = new CreateAcls(random);
         this.delegationTokens = new DelegationTokens(settings.logins().tokens(), random);
-        this.electLeaders = new ElectLeaders(settings);
-        this.balanceLeaders = new BalanceLeaders(settings);
+        this.electLeaders = new ElectLeaders(settings, reports);
+        this.balanceLeaders = new BalanceLeaders(settings, reports);
         this.leaveFullDirectories = new LeaveFullDirectories(settings);
         this.alterPartitionReassignments = new AlterPartitionReassignments(settings);
         this.alterPartition = new AlterPartition(settings);
-        this.assignReplicasToDirs = new AssignReplicasToDirs(settings);
-        this.registerBroker = new RegisterBroker(settings);
-        this.brokerHeartbeat = new BrokerHeartbeat(settings);
+        this.assignReplicasToDirs = new AssignReplicasToDirs(settings, reports);
+        this.registerBroker = new RegisterBroker(settings, processes);
+        this.brokerHeartbeat = new BrokerHeartbeat(settings, reports);
         this.fenceBroker = new FenceBroker(settings);
         this.unregisterBroker = new UnregisterBroker(settings);
         this.updateFeatures = new UpdateFeatures(settings);
@@ -325,6 +359,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         long sessionNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs());
         this.heartbeats = new BrokerHeartbeats(sessionNanos);
         this.crashes = new CrashDetector(sessionNanos);
+        quorum.applied().watch(this::onApplied);
     }
 
     // ---- The API.
@@ -458,10 +493,10 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     public CompletableFuture<UnregisterBrokerResponseData> unregisterBroker(
             ControllerContext context, UnregisterBrokerRequestData request) {
         return submit(
-                "unregisterBroker",
-                context,
-                image -> unregisterBroker.plan(image, request),
-                (response, index) -> heartbeats.remove(request.brokerId()));
+                "unregisterBroker", context, image -> unregisterBroker.plan(image, request), (response, index) -> {
+                    heartbeats.remove(request.brokerId());
+                    processes.retain(id -> base.cluster().broker(id) != null);
+                });
     }
 
     @Override
@@ -500,7 +535,11 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                             BrokerRegistration existing = image.cluster().broker(brokerId);
                             boolean live = existing != null
                                     && heartbeats.hasValidSession(brokerId, existing.epoch(), time.nanoseconds());
-                            return registerBroker.plan(image, request, live);
+                            try {
+                                return registerBroker.plan(image, request, live);
+                            } finally {
+                                processes.takeRefusedClones().forEach(this::cloneRefused);
+                            }
                         },
                         (response, index) ->
                                 heartbeats.register(brokerId, response.getBrokerEpoch(), index, time.nanoseconds()))
@@ -519,7 +558,15 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 context,
                 image -> {
                     heard(image, request);
-                    return brokerHeartbeat.plan(image, request, heartbeats);
+                    ControllerResult<BrokerHeartbeatResponse> result = brokerHeartbeat.plan(image, request, heartbeats);
+                    long challenge = processes.challenge(request.getBrokerId(), request.getBrokerEpoch());
+                    return challenge == 0
+                            ? result
+                            : ControllerResult.of(
+                                    result.records(),
+                                    result.response().toBuilder()
+                                            .setChallenge(challenge)
+                                            .build());
                 },
                 (response, index) -> {
                     if (request.getWantShutDown()) {
@@ -535,6 +582,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         if (broker != null && broker.epoch() == request.getBrokerEpoch() && !heartbeats.knows(brokerId)) {
             // Its session had ended; it is back.
             heartbeats.register(brokerId, broker.epoch(), base.offset(), now);
+        }
+        if (broker != null && broker.epoch() == request.getBrokerEpoch()) {
+            processes.heard(brokerId, broker.epoch(), request.getWriteCount(), request.getChallenge());
         }
         heartbeats.touch(brokerId, request.getBrokerEpoch(), request.getCurrentMetadataIndex(), now);
     }
@@ -560,6 +610,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public void brokerConnectionEnded(int brokerId, long brokerEpoch) {
         signal(() -> {
+            processes.connectionEnded(brokerId, brokerEpoch);
             if (epoch != INACTIVE && isUnfenced(brokerId, brokerEpoch)) {
                 crashes.suspect(brokerId, brokerEpoch, time.nanoseconds());
                 probeSuspects();
@@ -731,6 +782,8 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         }
         heartbeats.clear();
         crashes.clear();
+        reports.clear();
+        processes.clear();
         InFlight batch = inFlight;
         inFlight = null;
         if (batch != null) {
@@ -980,7 +1033,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 crashes.probed(due, false, now);
                 continue;
             }
-            probe.isGone(listener(due.brokerId()), PROBE_TIMEOUT_MS)
+            watch.isGone(Objects.requireNonNull(base.cluster().broker(due.brokerId())))
                     .whenComplete((gone, failure) ->
                             signal(() -> probed(due, failure == null && Boolean.TRUE.equals(gone), probedIn)));
         }
@@ -997,11 +1050,27 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         }
     }
 
-    private Endpoint listener(int brokerId) {
-        BrokerRegistration broker = Objects.requireNonNull(base.cluster().broker(brokerId));
-        Endpoint named =
-                settings.interBrokerListener() == null ? null : broker.listener(settings.interBrokerListener());
-        return named == null ? broker.listeners().getFirst() : named;
+    /// On the thread that applies metadata, also in a standby.
+    private void onApplied() {
+        ClusterImage cluster = quorum.applied().image().cluster();
+        if (watched.getAndSet(cluster) != cluster) {
+            signal(this::watchBrokers);
+        }
+    }
+
+    private void watchBrokers() {
+        if (watchTimer != null) {
+            watchTimer.cancel();
+            watchTimer = null;
+        }
+        if (!closed && watch.check(quorum.applied().image().cluster())) {
+            watchTimer = loop.schedule(time.nanoseconds() + ReachableListeners.FIRST_RETRY_NANOS, this::watchBrokers);
+        }
+    }
+
+    private void cloneRefused(int brokerId, String message) {
+        watch.cloneRefused(brokerId, message);
+        watchBrokers();
     }
 
     private void probed(CrashDetector.Probe done, boolean gone, int probedIn) {

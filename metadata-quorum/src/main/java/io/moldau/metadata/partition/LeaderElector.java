@@ -29,9 +29,8 @@ public final class LeaderElector {
     /// @param replicas in order of preference
     /// @param isr the in-sync replicas the partition is about to have
     /// @param elr the eligible leaders it is about to have
-    /// @param lastKnownLeader who led when the last in-sync replica was lost, or
-    ///     [PartitionRegistration#NO_LEADER]. When nobody is known to have every record it is the
-    ///     best guess, and is elected without being asked for (KIP-966)
+    /// @param lastKnownLeader the replica to elect without being asked when none is known to have every record
+    ///     (see [ReportedLogs]), or [PartitionRegistration#NO_LEADER]
     /// @param active whether a broker may lead at all
     /// @param room whether a broker takes records of clients where it has the partition
     public record Candidates(

@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /// Builds the record that takes a partition from what it is to what it should be. On the way it completes a
-/// reassignment whose new replicas are all in sync, keeps the eligible leaders and elects a leader.
+/// reassignment whose remaining replicas are all in sync, keeps the eligible leaders and elects a leader.
 ///
 /// The leader epoch rises with a new leader, when the leader has to begin anew and when a replica is taken away, so
 /// that this one's fetches are refused. A change of the ISR raises the partition epoch only.
@@ -32,6 +32,8 @@ public final class PartitionChange {
     private List<Integer> elr;
     private LeaderRecoveryState recoveryState;
     private final List<Integer> lost = new ArrayList<>(1);
+    private boolean lastLeaderEmptied;
+    private ReportedLogs reported = ReportedLogs.NONE;
     private int assigned = PartitionRegistration.NO_LEADER;
     private Uuid assignedDirectory = Uuid.ZERO;
     private LeaderElector.Mode mode = LeaderElector.Mode.ONLINE;
@@ -67,6 +69,14 @@ public final class PartitionChange {
     public PartitionChange lost(int brokerId) {
         lost.add(brokerId);
         return withoutInIsr(brokerId);
+    }
+
+    /// The broker's files are gone or were replaced by older ones: it is [#lost], and having been the last leader no
+    /// longer speaks for it.
+    public PartitionChange emptied(int brokerId) {
+        lastLeaderEmptied |=
+                partition.leader() == brokerId || partition.lastKnownElr().contains(brokerId);
+        return lost(brokerId);
     }
 
     /// The broker has its replica in that log directory.
@@ -118,16 +128,19 @@ public final class PartitionChange {
 
     /// The record, or nothing if nothing changes.
     public Optional<MetadataRecord> build() {
+        if (!partition.hasLeader() && replicas.size() > 1) {
+            reported = rules.reports().of(topicId, partitionId, partition);
+            dropReplicasWithProvenLoss();
+        }
         completeReassignment();
         if (isr.isEmpty() && !rules.eligibleLeaders()) {
             // The last member stays, so that it may lead when it comes back: only it is known to have everything.
-            isr = partition.isr().stream().filter(replicas::contains).toList();
+            isr = partition.isr().stream()
+                    .filter(id -> replicas.contains(id) && (replicas.size() == 1 || !lost.contains(id)))
+                    .toList();
         }
         elr = eligibleLeaders();
-        LeaderElector.Choice choice = LeaderElector.choose(
-                new LeaderElector.Candidates(
-                        partition.leader(), replicas, isr, elr, lastKnownLeader(), this::mayLead, this::hasRoom),
-                mode);
+        LeaderElector.Choice choice = choose();
         if (choice.unclean()) {
             // Nobody else may be counted on to have what this one has.
             isr = List.of(choice.leader());
@@ -138,6 +151,34 @@ public final class PartitionChange {
             elr = eligibleLeaders();
         }
         return record(choice);
+    }
+
+    /// A restored directory can look complete to its own broker; the logs of the other replicas show that it is not.
+    private void dropReplicasWithProvenLoss() {
+        List<Integer> lastLeader = rules.eligibleLeaders() ? partition.lastKnownElr() : partition.isr();
+        for (int id : replicas) {
+            int ledEpoch = lastLeader.equals(List.of(id)) ? partition.leaderEpoch() - 1 : -1;
+            if ((isr.contains(id) || elr.contains(id)) && reported.provesLoss(id, ledEpoch)) {
+                emptied(id);
+            }
+        }
+    }
+
+    private LeaderElector.Choice choose() {
+        int best = PartitionRegistration.NO_LEADER;
+        if (isr.isEmpty() && elr.isEmpty()) {
+            best = replicas.size() == 1
+                    ? replicas.getFirst()
+                    : reported.bestKnown(replicas, lastKnownLeader(), this::mayLead);
+        }
+        // An unclean election does not wait for a report.
+        IntPredicate candidate = id -> mayLead(id) && (mode == LeaderElector.Mode.UNCLEAN || !reported.awaits(id));
+        LeaderElector.Choice choice = LeaderElector.choose(
+                new LeaderElector.Candidates(partition.leader(), replicas, isr, elr, best, candidate, this::hasRoom),
+                mode);
+        return choice.unclean() && choice.leader() != best
+                ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)
+                : choice;
     }
 
     private boolean mayLead(int brokerId) {
@@ -153,7 +194,9 @@ public final class PartitionChange {
             return;
         }
         List<Integer> remaining = without(isr, removing);
-        if (!remaining.isEmpty() && remaining.containsAll(adding)) {
+        // Removed replicas are deleted, so every one that stays has to have the records first.
+        List<Integer> needed = removing.isEmpty() ? adding : without(replicas, removing);
+        if (!remaining.isEmpty() && remaining.containsAll(needed)) {
             isr = remaining;
             replicas = without(replicas, removing);
             adding = List.of();
@@ -176,13 +219,15 @@ public final class PartitionChange {
     }
 
     private int lastKnownLeader() {
-        return rules.eligibleLeaders() && partition.lastKnownElr().size() == 1
+        return rules.eligibleLeaders()
+                        && !lastLeaderEmptied
+                        && partition.lastKnownElr().size() == 1
                 ? partition.lastKnownElr().getFirst()
                 : PartitionRegistration.NO_LEADER;
     }
 
     private List<Integer> lastKnownElr(int leader) {
-        if (!rules.eligibleLeaders() || leader != PartitionRegistration.NO_LEADER) {
+        if (!rules.eligibleLeaders() || leader != PartitionRegistration.NO_LEADER || lastLeaderEmptied) {
             return List.of();
         }
         return isr.isEmpty() && partition.hasLeader() ? List.of(partition.leader()) : partition.lastKnownElr();

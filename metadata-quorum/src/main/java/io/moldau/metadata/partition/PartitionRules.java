@@ -5,12 +5,24 @@ import io.moldau.common.Uuid;
 /// What the changes of one topic's partitions go by.
 ///
 /// @param eligibleLeaders whether the partition keeps eligible leader replicas (KIP-966). Without them the last member
-///     of an ISR stays in it, whatever becomes of its broker
+///     of an ISR stays in it, unless it has lost records
 /// @param minInsyncReplicas the topic's `min.insync.replicas`
 /// @param uncleanElection the topic's `unclean.leader.election.enable`
 /// @param directories which log directories work, and which have room
+/// @param reports what replicas have reported about their logs
 public record PartitionRules(
-        boolean eligibleLeaders, int minInsyncReplicas, boolean uncleanElection, Directories directories) {
+        boolean eligibleLeaders,
+        int minInsyncReplicas,
+        boolean uncleanElection,
+        Directories directories,
+        Reports reports) {
+
+    /// Knows what the replicas of a partition without a leader have reported.
+    @FunctionalInterface
+    public interface Reports {
+
+        ReportedLogs of(Uuid topicId, int partitionId, PartitionRegistration partition);
+    }
 
     /// Knows whether a broker has a log directory that works.
     @FunctionalInterface
@@ -23,6 +35,17 @@ public record PartitionRules(
         default boolean hasRoom(int brokerId, Uuid directory) {
             return true;
         }
+    }
+
+    /// No broker reports its logs.
+    public PartitionRules(
+            boolean eligibleLeaders, int minInsyncReplicas, boolean uncleanElection, Directories directories) {
+        this(
+                eligibleLeaders,
+                minInsyncReplicas,
+                uncleanElection,
+                directories,
+                (topicId, partitionId, partition) -> ReportedLogs.UNAVAILABLE);
     }
 
     /// All directories work.

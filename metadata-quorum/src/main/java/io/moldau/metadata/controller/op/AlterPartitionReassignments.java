@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Moves replicas to other brokers, or calls a move off (KIP-455). Each partition succeeds or fails by itself.
 ///
 /// While a move goes on the partition has the replicas it had and those it is to have, these first.
-/// The leader takes new replicas into the ISR as they catch up; the change of the ISR that has all of
-/// them ([AlterPartition]) ends the move.
+/// The leader takes new replicas into the ISR as they catch up; the change of the ISR that has every
+/// replica of the target ([AlterPartition]) ends the move.
 public final class AlterPartitionReassignments {
 
     private final ControllerSettings settings;
@@ -122,8 +122,12 @@ public final class AlterPartitionReassignments {
         // replaced; unless nothing else is in sync.
         List<Integer> original = without(partition.replicas(), partition.addingReplicas());
         var had = new ArrayList<>(original);
-        if (partition.isr().stream().noneMatch(id -> original.contains(id) || target.contains(id))) {
-            had.addAll(partition.isr());
+        List<Integer> complete = partition.isr().isEmpty() ? partition.elr() : partition.isr();
+        if (complete.isEmpty()) {
+            // Any replica may have the longest log.
+            had.addAll(without(partition.addingReplicas(), target));
+        } else if (complete.stream().noneMatch(id -> original.contains(id) || target.contains(id))) {
+            had.addAll(complete);
         }
         List<Integer> removing = without(had, target);
         List<Integer> adding = without(target, had);

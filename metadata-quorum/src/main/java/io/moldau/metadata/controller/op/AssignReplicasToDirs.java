@@ -4,6 +4,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -22,16 +23,22 @@ import org.jspecify.annotations.Nullable;
 public final class AssignReplicasToDirs {
 
     private final ControllerSettings settings;
+    private final ReplicaReports reports;
 
     public AssignReplicasToDirs(ControllerSettings settings) {
+        this(settings, new ReplicaReports());
+    }
+
+    public AssignReplicasToDirs(ControllerSettings settings, ReplicaReports reports) {
         this.settings = settings;
+        this.reports = reports;
     }
 
     public ControllerResult<AssignReplicasToDirsResponseData> plan(
             MetadataImage image, AssignReplicasToDirsRequestData request) {
         BrokerRegistration broker = BrokerEpochs.check(image, request.brokerId(), request.brokerEpoch());
         var response = new AssignReplicasToDirsResponseData();
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, reports);
         var records = new ArrayList<MetadataRecord>();
         for (var directory : request.directories()) {
             var topics = new ArrayList<AssignReplicasToDirsResponseData.TopicData>();

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.LeaderElector;
@@ -20,14 +21,20 @@ public final class BalanceLeaders {
     public static final int MAX_ELECTIONS = 1000;
 
     private final ControllerSettings settings;
+    private final ReplicaReports reports;
 
     public BalanceLeaders(ControllerSettings settings) {
+        this(settings, new ReplicaReports());
+    }
+
+    public BalanceLeaders(ControllerSettings settings, ReplicaReports reports) {
         this.settings = settings;
+        this.reports = reports;
     }
 
     /// Answers whether there is more to do.
     public ControllerResult<Boolean> plan(MetadataImage image) {
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, reports);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());

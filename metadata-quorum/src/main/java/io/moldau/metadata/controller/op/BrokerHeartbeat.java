@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -23,15 +24,22 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerHeartbeat {
 
     private final ControllerSettings settings;
+    private final ReplicaReports reports;
 
     public BrokerHeartbeat(ControllerSettings settings) {
+        this(settings, new ReplicaReports());
+    }
+
+    public BrokerHeartbeat(ControllerSettings settings, ReplicaReports reports) {
         this.settings = settings;
+        this.reports = reports;
     }
 
     /// @param heartbeats already knows of this heartbeat
     public ControllerResult<BrokerHeartbeatResponse> plan(
             MetadataImage image, BrokerHeartbeatRequest request, BrokerHeartbeats heartbeats) {
         BrokerRegistration broker = BrokerEpochs.check(image, request.getBrokerId(), request.getBrokerEpoch());
+        reports.add(image, request);
         var changed = new ArrayList<MetadataRecord>(offlineDirs(image, broker, request));
         changed.addAll(cordonedDirs(broker, request));
         changed.addAll(fullDirs(broker, request));
@@ -89,7 +97,7 @@ public final class BrokerHeartbeat {
         if (broker.fenced()) {
             if (!request.getWantFence() && caughtUp) {
                 records.add(change(broker, false, false));
-                records.addAll(LeaderUpdates.brokerCame(image, broker.id(), settings));
+                records.addAll(LeaderUpdates.brokerCame(image, broker.id(), settings, reports));
                 return ControllerResult.of(records, response.setIsFenced(false).build());
             }
             return ControllerResult.of(records, response.setIsFenced(true).build());
@@ -99,6 +107,7 @@ public final class BrokerHeartbeat {
             records.add(change(broker, true, false));
             return ControllerResult.of(records, response.setIsFenced(true).build());
         }
+        records.addAll(LeaderUpdates.logsReported(image, request.getPositionsList(), settings, reports));
         return ControllerResult.of(records, response.setIsFenced(false).build());
     }
 

@@ -5,6 +5,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.LeaderElector;
@@ -28,9 +29,15 @@ public final class ElectLeaders {
     private static final byte UNCLEAN = 1;
 
     private final ControllerSettings settings;
+    private final ReplicaReports reports;
 
     public ElectLeaders(ControllerSettings settings) {
+        this(settings, new ReplicaReports());
+    }
+
+    public ElectLeaders(ControllerSettings settings, ReplicaReports reports) {
         this.settings = settings;
+        this.reports = reports;
     }
 
     public ControllerResult<ElectLeadersResponseData> plan(MetadataImage image, ElectLeadersRequestData request) {
@@ -41,7 +48,7 @@ public final class ElectLeaders {
                             + "; 0 elects preferred leaders, 1 unclean ones.");
         }
         boolean unclean = request.electionType() == UNCLEAN;
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, reports);
         var results = new ArrayList<ReplicaElectionResult>();
         var records = new ArrayList<MetadataRecord>();
         @Nullable List<TopicPartitions> wanted = request.topicPartitions();

@@ -2,13 +2,16 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
 import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,8 +31,7 @@ final class LeaderUpdates {
         return brokerLeft(image, brokerId, settings, SoleReplica.LOSES_LEADERSHIP);
     }
 
-    /// The broker leaves in order, or another process takes its place after it had. As [#brokerLeft], but partitions of
-    /// which it has the only replica stay with it.
+    /// The broker leaves in order. As [#brokerLeft], but partitions of which it has the only replica stay with it.
     static List<MetadataRecord> brokerLeftInOrder(MetadataImage image, int brokerId, ControllerSettings settings) {
         return brokerLeft(image, brokerId, settings, SoleReplica.KEEPS_LEADERSHIP);
     }
@@ -62,40 +64,78 @@ final class LeaderUpdates {
         return records;
     }
 
-    /// The broker's process ended without having said that all it had is on disk, so it may lack records it had
-    /// acknowledged (KIP-966): it leaves every ISR and is no eligible leader any more. Partitions of
-    /// which it has the only replica stay with it, in a new leader epoch: what it has is all there is.
-    ///
-    /// Where records have to be on disk before they are acknowledged (`moldau.durability`) none can be
-    /// missing: there the broker leaves as one that was fenced does, and may be an eligible leader.
-    ///
-    /// @param hasItsDisks whether it came back with all its log directories
-    static List<MetadataRecord> brokerCrashed(
-            MetadataImage image, int brokerId, boolean hasItsDisks, ControllerSettings settings) {
+    /// Another process takes the broker's place, and leaves every ISR. Where it may lack records that the previous one
+    /// acknowledged it is no eligible leader either (KIP-966). Partitions of which it has the only replica stay
+    /// with it, because what it has is all there is; in a new leader epoch unless everything was closed cleanly.
+    static List<MetadataRecord> brokerRestarted(
+            MetadataImage image, int brokerId, PreviousRun previous, ControllerSettings settings) {
         IntPredicate active = activeBut(image, brokerId);
         var rules = new TopicRules(image, settings);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());
-            boolean kept = hasItsDisks && rules.isFlushed(topic.name());
+            // Without eligible leaders, a broker that cannot report its logs would never be elected again.
+            boolean kept = previous.keptRecords(rules.isFlushed(topic.name()))
+                    || (previous.end() == PreviousRun.End.UNKNOWN && !topicRules.eligibleLeaders());
             topic.partitions().forEach((id, partition) -> {
+                if (!partition.replicas().contains(brokerId)) {
+                    return;
+                }
+                boolean emptied = previous.lacksFiles(brokerId, topic.id(), id, partition);
                 if (isSole(partition, brokerId)) {
-                    if (partition.leader() == brokerId) {
+                    if (partition.leader() == brokerId && (emptied || previous.end() != PreviousRun.End.CLEAN)) {
                         new PartitionChange(partition, topic.id(), id, other -> true, topicRules)
                                 .newEpoch()
                                 .build()
                                 .ifPresent(records::add);
                     }
-                } else if (partition.leader() == brokerId
-                        || partition.isr().contains(brokerId)
-                        || (!kept && partition.elr().contains(brokerId))) {
-                    var change = new PartitionChange(partition, topic.id(), id, active, topicRules);
-                    (kept ? change.withoutInIsr(brokerId) : change.lost(brokerId))
-                            .mode(topicRules.mode())
-                            .build()
-                            .ifPresent(records::add);
+                    return;
+                }
+                var change = new PartitionChange(partition, topic.id(), id, active, topicRules);
+                if (emptied) {
+                    change.emptied(brokerId);
+                } else if (!kept) {
+                    change.lost(brokerId);
+                } else {
+                    change.withoutInIsr(brokerId);
+                }
+                if (isCountedOn(partition, brokerId)) {
+                    change.mode(topicRules.mode()).build().ifPresent(records::add);
                 }
             });
+        }
+        return records;
+    }
+
+    private static boolean isCountedOn(PartitionRegistration partition, int brokerId) {
+        return partition.isr().contains(brokerId)
+                || partition.elr().contains(brokerId)
+                || partition.lastKnownElr().contains(brokerId);
+    }
+
+    /// A broker has reported logs of partitions without a leader, which may get one now.
+    static List<MetadataRecord> logsReported(
+            MetadataImage image, List<ReplicaPosition> positions, ControllerSettings settings, ReplicaReports reports) {
+        if (positions.isEmpty()) {
+            return List.of();
+        }
+        var rules = new TopicRules(image, settings, reports);
+        var seen = new HashSet<PreviousRun.Replica>();
+        var records = new ArrayList<MetadataRecord>();
+        for (ReplicaPosition position : positions) {
+            TopicImage topic = image.topics().topic(MetadataRecords.uuid(position.getTopicId()));
+            int id = position.getPartitionId();
+            PartitionRegistration partition = topic == null ? null : topic.partition(id);
+            if (topic != null
+                    && partition != null
+                    && !partition.hasLeader()
+                    && seen.add(new PreviousRun.Replica(topic.id(), id))) {
+                PartitionRules topicRules = rules.of(topic.name());
+                new PartitionChange(partition, topic.id(), id, image.cluster()::isActive, topicRules)
+                        .mode(topicRules.mode())
+                        .build()
+                        .ifPresent(records::add);
+            }
         }
         return records;
     }
@@ -138,10 +178,11 @@ final class LeaderUpdates {
 
     /// The broker can lead again: partitions without a leader, or with one that is away, that have a replica there
     /// may get one.
-    static List<MetadataRecord> brokerCame(MetadataImage image, int brokerId, ControllerSettings settings) {
+    static List<MetadataRecord> brokerCame(
+            MetadataImage image, int brokerId, ControllerSettings settings, ReplicaReports reports) {
         IntPredicate others = activeBut(image, brokerId);
         IntPredicate active = id -> id == brokerId || others.test(id);
-        var rules = new TopicRules(image, settings);
+        var rules = new TopicRules(image, settings, reports);
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             PartitionRules topicRules = rules.of(topic.name());

@@ -1,8 +1,11 @@
 package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.BrokerProcesses;
+import io.moldau.metadata.controller.BrokerProcesses.Liveness;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -22,9 +25,15 @@ import java.util.Map;
 public final class RegisterBroker {
 
     private final ControllerSettings settings;
+    private final BrokerProcesses processes;
 
     public RegisterBroker(ControllerSettings settings) {
+        this(settings, new BrokerProcesses());
+    }
+
+    public RegisterBroker(ControllerSettings settings, BrokerProcesses processes) {
         this.settings = settings;
+        this.processes = processes;
     }
 
     /// @param hasLiveSession whether the process that is registered now was heard of lately
@@ -35,27 +44,15 @@ public final class RegisterBroker {
         Uuid incarnation = MetadataRecords.uuid(request.getIncarnationId());
         BrokerRegistration existing = image.cluster().broker(brokerId);
         boolean sameProcess = existing != null && existing.incarnationId().equals(incarnation);
-        if (existing != null
-                && !sameProcess
-                && hasLiveSession
-                && !existing.inControlledShutdown()
-                && !holdsDirectoriesOf(existing, request)) {
-            throw new ApiException(
-                    Errors.DUPLICATE_BROKER_REGISTRATION,
-                    "Another broker is registered with id " + brokerId
-                            + " and its session has not ended: stop it, or give this node another node.id.");
-        }
-
         var records = new ArrayList<MetadataRecord>();
         if (!sameProcess) {
-            // The old process is gone, and with it everything it led. After an orderly end nothing is lost. One that
-            // was unregistered may still be an eligible leader somewhere.
-            boolean clean = existing != null && request.getPreviousBrokerEpoch() == existing.epoch();
-            records.addAll(
-                    clean
-                            ? LeaderUpdates.brokerLeftInOrder(image, brokerId, settings)
-                            : LeaderUpdates.brokerCrashed(
-                                    image, brokerId, existing != null && holdsAll(existing, request), settings));
+            PreviousRun previous = PreviousRun.of(
+                    existing, request, existing == null ? 0 : processes.writeCount(brokerId, existing.epoch()));
+            if (existing != null && hasLiveSession && !existing.inControlledShutdown()) {
+                checkPredecessorIsGone(existing, request, previous);
+            }
+            // Also without a registration: a broker that was unregistered may still be an eligible leader somewhere.
+            records.addAll(LeaderUpdates.brokerRestarted(image, brokerId, previous, settings));
         }
         long epoch = sameProcess && existing != null
                 ? existing.epoch()
@@ -79,21 +76,48 @@ public final class RegisterBroker {
                 RegisterBrokerResponse.newBuilder().setBrokerEpoch(epoch).build());
     }
 
-    /// A process holds its data directories' locks from before it registers until it ends. Whoever
-    /// comes with a directory of the registered process therefore proves that this one is gone, and
-    /// need not wait for the end of its session, which would be most of the time a node is away
-    /// after a crash.
-    private static boolean holdsDirectoriesOf(BrokerRegistration existing, RegisterBrokerRequest request) {
-        return MetadataRecords.uuids(request.getLogDirsList()).stream()
-                .anyMatch(dir -> !dir.equals(Uuid.ZERO) && existing.logDirs().contains(dir));
+    /// A process locks its directories from before it registers until it ends. One that comes with the very files of
+    /// the registered process therefore proves that this one is gone, and need not wait for the end of its session,
+    /// which would be most of the time a node is away after a crash. Directories with the same ids that may be
+    /// copies prove nothing: then the registered process is asked.
+    private void checkPredecessorIsGone(
+            BrokerRegistration existing, RegisterBrokerRequest request, PreviousRun previous) {
+        if (previous.directories().stream()
+                .noneMatch(dir -> !dir.equals(Uuid.ZERO) && existing.logDirs().contains(dir))) {
+            throw new ApiException(
+                    Errors.DUPLICATE_BROKER_REGISTRATION,
+                    "Another broker is registered with id " + existing.id()
+                            + " and its session has not ended: stop it, or give this node another node.id.");
+        }
+        // A broker of an older release has no such proof, and would be slow to come back after every crash.
+        if (!request.hasPreviousRun()
+                || previous.end() == PreviousRun.End.CLEAN
+                || previous.end() == PreviousRun.End.KILLED) {
+            return;
+        }
+        Liveness liveness =
+                processes.contest(existing.id(), existing.epoch(), MetadataRecords.uuid(request.getIncarnationId()));
+        if (liveness == Liveness.RUNNING) {
+            String message =
+                    "Two processes run as broker " + existing.id() + " with copies of one data directory. The one at "
+                            + address(existing.listeners()) + " stays registered, the one at "
+                            + address(MetadataRecords.endpoints(request.getEndpointsList()))
+                            + " is refused. Do not start it again from the copy; to add a broker, give it another node.id"
+                            + " and a new data directory.";
+            processes.cloneRefused(existing.id(), message);
+            throw new ApiException(Errors.INVALID_REGISTRATION, message);
+        }
+        // A process that was replaced knows that its successor ran, so silence is not enough for it.
+        if (liveness == Liveness.UNDECIDED || request.getWasRegistered()) {
+            throw new ApiException(
+                    Errors.DUPLICATE_BROKER_REGISTRATION,
+                    "A process with the same log directory ids is registered as broker " + existing.id()
+                            + " and may still run; waiting for its next heartbeat or the end of its session");
+        }
     }
 
-    /// Whether no directory of the registered process is missing: one that is may have been
-    /// replaced by an empty one.
-    private static boolean holdsAll(BrokerRegistration existing, RegisterBrokerRequest request) {
-        return !existing.logDirs().isEmpty()
-                && !existing.logDirs().contains(Uuid.ZERO)
-                && MetadataRecords.uuids(request.getLogDirsList()).containsAll(existing.logDirs());
+    private static String address(List<Endpoint> listeners) {
+        return listeners.getFirst().host() + ":" + listeners.getFirst().port();
     }
 
     private static void check(MetadataImage image, RegisterBrokerRequest request) {

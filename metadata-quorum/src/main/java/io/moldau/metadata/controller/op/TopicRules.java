@@ -2,9 +2,11 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRules;
 import java.util.Map;
 
@@ -20,14 +22,21 @@ final class TopicRules {
     private final PartitionRules ofCluster;
     private final boolean clusterFlushes;
 
+    /// For changes that leave elections by reported logs to the next heartbeat.
     TopicRules(MetadataImage image, ControllerSettings settings) {
+        this(image, settings, new ReplicaReports());
+    }
+
+    TopicRules(MetadataImage image, ControllerSettings settings, ReplicaReports reports) {
         this.image = image;
         this.ofCluster = overridden(
                 new PartitionRules(
                         image.features().hasEligibleLeaderReplicas(),
                         settings.minInsyncReplicas(),
                         settings.uncleanLeaderElection(),
-                        new KnownDirectories(image.cluster())),
+                        new KnownDirectories(image.cluster()),
+                        (topicId, partitionId, partition) ->
+                                reports.of(image, topicId, partitionId, partition, isFlushed(topicId))),
                 image.configs().overrides(ConfigResource.brokerDefault()));
         this.clusterFlushes =
                 flushes(image.configs().overrides(ConfigResource.brokerDefault()), settings.flushedDurability());
@@ -51,6 +60,11 @@ final class TopicRules {
         return flushes(image.configs().overrides(ConfigResource.topic(topic)), clusterFlushes);
     }
 
+    private boolean isFlushed(Uuid topicId) {
+        TopicImage topic = image.topics().topic(topicId);
+        return topic != null && isFlushed(topic.name());
+    }
+
     private static boolean flushes(Map<String, String> overrides, boolean otherwise) {
         String durability = overrides.get(DURABILITY);
         return durability == null ? otherwise : durability.strip().equals(FLUSHED);
@@ -68,7 +82,8 @@ final class TopicRules {
                 rules.eligibleLeaders(),
                 minIsr == null ? rules.minInsyncReplicas() : minIsr(minIsr, rules.minInsyncReplicas()),
                 unclean == null ? rules.uncleanElection() : Boolean.parseBoolean(unclean.strip()),
-                rules.directories());
+                rules.directories(),
+                rules.reports());
     }
 
     /// Values are checked before they get into the log; one that is not a number may come from another release.

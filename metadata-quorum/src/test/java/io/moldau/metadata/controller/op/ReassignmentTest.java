@@ -187,9 +187,30 @@ class ReassignmentTest {
         move(1, 2);
         assertThat(partition().replicas()).containsExactly(1, 2, 0);
         assertThat(partition().removingReplicas()).containsExactly(0);
-        assertThat(propose(0, 1).getErrorCode()).isEqualTo(Errors.NEW_LEADER_ELECTED.code());
+        assertThat(propose(0, 1).getErrorCode()).isZero();
+        assertThat(partition().removingReplicas()).containsExactly(0);
+        assertThat(propose(0, 1, 2).getErrorCode()).isEqualTo(Errors.NEW_LEADER_ELECTED.code());
         assertThat(partition().replicas()).containsExactly(1, 2);
-        assertThat(partition().isr()).containsExactly(1);
+        assertThat(partition().isr()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aReplicaIsReplacedOnlyWhenAllThatRemainAreInSync() {
+        image = with(TestImages.withBrokers(6), 0, List.of(0, 2), 0, 1, 2);
+        move(0, 1, 3);
+        propose(0, 2, 3);
+        assertThat(partition().removingReplicas()).containsExactly(2);
+        propose(0, 1, 2, 3);
+        assertThat(partition().replicas()).containsExactly(0, 1, 3);
+    }
+
+    @Test
+    void aReplicaThatIsDownCanBeReplaced() {
+        image = with(TestImages.withBrokers(6), 0, List.of(0, 2), 0, 1, 2);
+        move(0, 3, 2);
+        propose(0, 2, 3);
+        assertThat(partition().replicas()).containsExactly(0, 3, 2);
+        assertThat(partition().isReassigning()).isFalse();
     }
 
     @Test

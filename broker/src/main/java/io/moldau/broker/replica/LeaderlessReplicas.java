@@ -1,0 +1,156 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.metadata.image.LocalReplicaChanges;
+import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.loader.LoaderManifest;
+import io.moldau.metadata.image.publisher.MetadataPublisher;
+import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecords;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// This broker's replicas of partitions without a leader. Their log ends go to the controller with the heartbeats, so
+/// that it can elect the longest log where no replica is known to be complete; until it does, the hazard is raised.
+///
+/// Receives metadata on the loader's thread, after the replicas have. Thread-safe, and reads no disk.
+public final class LeaderlessReplicas implements MetadataPublisher {
+
+    /// About 400 kB of a heartbeat. More replicas take turns.
+    static final int MAX_REPORTS = 10_000;
+
+    private static final String SUBJECT = "partitions";
+
+    private final PartitionRegistry partitions;
+    private final LogDirs logs;
+    private final Hazards hazards;
+    private final Runnable sendHeartbeat;
+
+    /// Guarded by `this`. Those that were reported longest ago come first.
+    private final SequencedMap<TopicIdPartition, PartitionRegistration> leaderless = new LinkedHashMap<>();
+
+    /// @param sendHeartbeat asks for a heartbeat without delay
+    public LeaderlessReplicas(PartitionRegistry partitions, LogDirs logs, Hazards hazards, Runnable sendHeartbeat) {
+        this.partitions = partitions;
+        this.logs = logs;
+        this.hazards = hazards;
+        this.sendHeartbeat = sendHeartbeat;
+    }
+
+    @Override
+    public String name() {
+        return "leaderless replicas";
+    }
+
+    @Override
+    public synchronized void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+        LocalReplicaChanges changes = delta.topicsDelta().localChanges(partitions.localId());
+        if (changes.isEmpty() && delta.clusterDelta().isEmpty()) {
+            return;
+        }
+        boolean changed = false;
+        for (TopicIdPartition id : changes.deleted()) {
+            leaderless.remove(id);
+        }
+        for (TopicIdPartition id : changes.leaders().keySet()) {
+            changed |= leaderless.remove(id) != null;
+        }
+        for (Map.Entry<TopicIdPartition, PartitionRegistration> it :
+                changes.followers().entrySet()) {
+            if (it.getValue().hasLeader() || it.getValue().replicas().size() == 1) {
+                changed |= leaderless.remove(it.getKey()) != null;
+            } else {
+                leaderless.putFirst(it.getKey(), it.getValue());
+                changed = true;
+            }
+        }
+        updateHazard(newImage);
+        if (changed && !leaderless.isEmpty()) {
+            sendHeartbeat.run();
+        }
+    }
+
+    /// Adds the reports to a heartbeat that is about to be sent.
+    public synchronized void addTo(BrokerHeartbeatRequest.Builder heartbeat) {
+        heartbeat.setReportsPositions(true);
+        for (int left = Math.min(leaderless.size(), MAX_REPORTS); left > 0; left--) {
+            var next = leaderless.pollFirstEntry();
+            leaderless.putLast(next.getKey(), next.getValue());
+            ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
+            if (position != null) {
+                heartbeat.addPositions(position);
+            }
+        }
+    }
+
+    /// Null if the log may still change, or cannot be read and may be longer than the others.
+    private @Nullable ReplicaPosition position(TopicIdPartition id, int leaderEpoch) {
+        var position = ReplicaPosition.newBuilder()
+                .setTopicId(MetadataRecords.id(id.topicId()))
+                .setPartitionId(id.partition())
+                .setLeaderEpoch(leaderEpoch);
+        PartitionLog log = logs.get(id.topicPartition());
+        if (log != null && log.refusal() != null) {
+            return logs.missingFolders().contains(id)
+                    ? position.setLastEpoch(-1).build()
+                    : null;
+        }
+        if (!(partitions.get(id.topicPartition()) instanceof HostedPartition.Online(Partition it))
+                || it.leaderEpoch() != leaderEpoch
+                || !it.topicId().equals(id.topicId())) {
+            return null;
+        }
+        long highWatermark = it.highWatermark();
+        LogView view = it.log().view();
+        return position.setLastEpoch(view.latestEpoch())
+                .setEndOffset(view.logEndOffset())
+                .setHighWatermark(highWatermark)
+                .build();
+    }
+
+    private void updateHazard(MetadataImage image) {
+        List<Map.Entry<TopicIdPartition, PartitionRegistration>> waiting = leaderless.entrySet().stream()
+                .filter(it ->
+                        it.getValue().isr().isEmpty() && it.getValue().elr().isEmpty())
+                .toList();
+        if (waiting.isEmpty()) {
+            hazards.clear(Hazard.NO_COMPLETE_REPLICA, SUBJECT);
+            return;
+        }
+        List<Integer> absent = waiting.stream()
+                .flatMap(it -> it.getValue().replicas().stream())
+                .distinct()
+                .filter(id -> !image.cluster().isUnfenced(id) && id != partitions.localId())
+                .sorted()
+                .toList();
+        TopicIdPartition example = waiting.stream()
+                .map(Map.Entry::getKey)
+                .min(Comparator.comparing(TopicIdPartition::topic).thenComparingInt(TopicIdPartition::partition))
+                .orElseThrow();
+        hazards.raise(
+                Hazard.NO_COMPLETE_REPLICA,
+                SUBJECT,
+                "No replica of " + example.topicPartition()
+                        + (waiting.size() > 1 ? " and " + (waiting.size() - 1) + " more partitions" : "")
+                        + " is known to have every acknowledged record, after a power loss or a replaced or restored disk."
+                        + " The longest log is elected once all replicas have reported. "
+                        + (absent.isEmpty()
+                                ? "If this lasts, look for a failed log directory or a corrupt log with 'moldau doctor'."
+                                : "Start the brokers " + absent + " with their data.")
+                        + " Only if that data is gone for good, 'moldau topics elect " + example.topic() + " -p "
+                        + example.partition()
+                        + " --unclean' elects the longest available log and loses what it lacks.");
+    }
+}

@@ -1,0 +1,17 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.ApiException;
+import io.moldau.log.PartitionLog;
+
+/// Called before a follower truncates records that may have been acknowledged.
+@FunctionalInterface
+public interface TruncationGuard {
+
+    /// Keeps nothing.
+    TruncationGuard NONE = (log, offset, term) -> {};
+
+    /// Keeps the records from `offset` on, which the leader of that term lacks. Waits for the disk.
+    ///
+    /// @throws ApiException if it cannot; the log must not be truncated then
+    void keep(PartitionLog log, long offset, FollowerTerm term);
+}

@@ -1,0 +1,167 @@
+package io.moldau.log.dir;
+
+import io.moldau.log.storage.LogStorage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets the next process tell whether the log directories are exactly as this one leaves them, even if it is killed.
+///
+/// Each directory has a [RunMark] and a witness file. Both are rewritten, without an fsync, in every maintenance round
+/// in which a log was written to. A copy that is put back has a witness with another [stamp][LogStorage#stamp]. A
+/// snapshot of the block device keeps the stamp, and has a lower write count than the controller has heard of.
+///
+/// A mark that cannot be written only makes the next start more cautious. Thread-safe.
+public final class RunMarks {
+
+    static final String MARK = "moldau-run";
+    static final String WITNESS = "moldau-run-witness";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
+
+    /// What the directories recorded when they were opened.
+    ///
+    /// @param brokerEpoch the lowest of their marks, -1 if none has one
+    /// @param sameBoot whether all have a mark that was written since the machine last started
+    /// @param sameFiles whether all have the witness that was written with the mark
+    /// @param writeCount the lowest of their marks
+    public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {}
+
+    private final LogStorage storage;
+    private final List<LogDirectory> directories;
+    private final Previous previous;
+    private long brokerEpoch = -1;
+    private volatile long writeCount;
+
+    /// @param directories opened, and so locked
+    RunMarks(LogStorage storage, List<LogDirectory> directories) {
+        this.storage = storage;
+        this.directories = List.copyOf(directories);
+        this.previous = readAll();
+    }
+
+    public Previous previous() {
+        return previous;
+    }
+
+    /// Rises while logs are written to, after the new value has reached every directory that works.
+    public long writeCount() {
+        return writeCount;
+    }
+
+    /// The broker has this registration from now on. Durable on return.
+    public synchronized void registered(long epoch) {
+        if (epoch != brokerEpoch) {
+            brokerEpoch = epoch;
+            writeAll(true);
+        }
+    }
+
+    /// Counts up if a log was written to since the last call.
+    synchronized void advance() {
+        boolean written = false;
+        for (var directory : directories) {
+            written |= directory.takeWritten();
+        }
+        if (written && brokerEpoch >= 0) {
+            writeAll(false);
+        }
+    }
+
+    /// A disk that reported an error may have dropped writes, although the machine keeps running.
+    void failed(Path directory) {
+        try {
+            storage.delete(directory.resolve(WITNESS));
+        } catch (IOException e) {
+            LOG.debug("The witness of a failed log directory stays path={}", directory, e);
+        }
+    }
+
+    private void writeAll(boolean sync) {
+        long next = writeCount + 1;
+        boolean everywhere = true;
+        for (var directory : directories) {
+            try {
+                if (directory.isOnline()) {
+                    write(directory.path(), next, sync);
+                }
+            } catch (IOException e) {
+                everywhere = false;
+                LOG.debug("The run mark was not written path={}", directory.path(), e);
+            }
+        }
+        if (everywhere) {
+            writeCount = next;
+        }
+    }
+
+    private void write(Path directory, long count, boolean sync) throws IOException {
+        Path witness = directory.resolve(WITNESS);
+        overwrite(witness, "%019d\n".formatted(count).getBytes(StandardCharsets.UTF_8), false);
+        var mark = new RunMark(brokerEpoch, count, storage.bootId(), storage.stamp(witness));
+        overwrite(directory.resolve(MARK), mark.toBytes(), sync);
+        if (sync) {
+            storage.syncDirectory(directory);
+        }
+    }
+
+    private void overwrite(Path path, byte[] content, boolean sync) throws IOException {
+        try (var file = storage.open(path, LogStorage.Access.CREATE)) {
+            file.write(ByteBuffer.wrap(content), 0);
+            if (sync) {
+                file.truncate(content.length);
+                file.force();
+            }
+        }
+    }
+
+    private Previous readAll() {
+        long epoch = Long.MAX_VALUE;
+        long count = Long.MAX_VALUE;
+        boolean sameBoot = !storage.bootId().isEmpty();
+        boolean sameFiles = true;
+        for (var directory : directories) {
+            if (!directory.isOnline()) {
+                continue;
+            }
+            RunMark mark = read(directory.path()).orElse(null);
+            if (mark == null) {
+                sameBoot = false;
+                sameFiles = false;
+                continue;
+            }
+            epoch = Math.min(epoch, mark.brokerEpoch());
+            count = Math.min(count, mark.writeCount());
+            sameBoot &= mark.bootId().equals(storage.bootId());
+            sameFiles &= hasWitness(directory.path(), mark);
+        }
+        return epoch == Long.MAX_VALUE
+                ? new Previous(-1, false, false, 0)
+                : new Previous(epoch, sameBoot, sameFiles, count);
+    }
+
+    private Optional<RunMark> read(Path directory) {
+        Path file = directory.resolve(MARK);
+        try {
+            return storage.exists(file) ? RunMark.parse(storage.readAll(file)) : Optional.empty();
+        } catch (IOException e) {
+            LOG.warn("The run mark cannot be read file={}", file, e);
+            return Optional.empty();
+        }
+    }
+
+    private boolean hasWitness(Path directory, RunMark mark) {
+        Path witness = directory.resolve(WITNESS);
+        try {
+            return storage.exists(witness) && storage.stamp(witness).equals(mark.witnessStamp());
+        } catch (IOException e) {
+            LOG.warn("The witness cannot be read file={}", witness, e);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.moldau.log.dir;
+
+import io.moldau.log.CleaningView;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.LogFile;
+import io.moldau.log.storage.LogStorage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Copies of records that a replica had to truncate although they may have been acknowledged. Each is a folder
+/// `TOPIC-N.truncated-OFFSET-EPOCH-stray` beside the partition's, with segment files from that offset on. Kafka and
+/// older releases leave such a folder alone. Stateless.
+public final class TruncatedCopies {
+
+    private static final Pattern NAME = Pattern.compile(".+\\.truncated-\\d+-\\d+-stray");
+    private static final int MAX_NAME_LENGTH = 240;
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private final LogStorage storage;
+
+    public TruncatedCopies(LogStorage storage) {
+        this.storage = storage;
+    }
+
+    /// Whether a name in a log directory is that of such a copy.
+    public static boolean isCopy(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    public List<Path> list(Path logDir) throws IOException {
+        return storage.list(logDir).stream()
+                .filter(TruncatedCopies::isCopy)
+                .map(logDir::resolve)
+                .toList();
+    }
+
+    public boolean exists(Path copy) {
+        return storage.exists(copy);
+    }
+
+    /// Copies the log from the batch that holds `offset` to its end. Durable on return; a repeated call copies nothing.
+    ///
+    /// @param leaderEpoch of the leader that lacks the records
+    /// @return the folder
+    /// @throws IOException if the copy fails or would take more than half of the free space
+    public Path write(PartitionLog log, long offset, int leaderEpoch) throws IOException {
+        String suffix = "-" + log.topicPartition().partition() + ".truncated-" + offset + "-" + leaderEpoch;
+        String topic = log.topicPartition().topic();
+        // Two long names may begin alike.
+        String name = (topic.length() + suffix.length() > MAX_NAME_LENGTH
+                        ? log.topicId().toString()
+                        : topic)
+                + suffix;
+        Path copy = log.logDir().resolve(name + "-stray");
+        if (storage.exists(copy) && PartitionMetadataFile.read(storage, copy).equals(log.topicId())) {
+            return copy;
+        }
+        if (storage.exists(copy)) {
+            throw new IOException("'" + copy + "' holds records of an earlier topic of this name; move it away");
+        }
+        // Under this name the next start deletes what a crash leaves unfinished.
+        Path unfinished = log.logDir().resolve(name + "-delete");
+        try (CleaningView view = log.viewForCleaning()) {
+            storage.deleteTree(unfinished);
+            storage.createDirectories(unfinished);
+            if (view != null) {
+                copySegments(view.segments(), offset, unfinished);
+            }
+            PartitionMetadataFile.write(storage, unfinished, log.topicId());
+            storage.syncDirectory(unfinished);
+            storage.rename(unfinished, copy);
+        } finally {
+            storage.deleteTree(unfinished);
+        }
+        storage.syncDirectory(log.logDir());
+        return copy;
+    }
+
+    private void copySegments(List<LogSegment> all, long offset, Path folder) throws IOException {
+        int first = 0;
+        while (first + 1 < all.size() && all.get(first + 1).baseOffset() <= offset) {
+            first++;
+        }
+        List<LogSegment> segments = all.subList(first, all.size());
+        var buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        int from = Math.max(
+                0, segments.getFirst().positionOf(offset, segments.getFirst().sizeInBytes(), buffer));
+        long bytes = segments.stream().mapToLong(LogSegment::sizeInBytes).sum() - from;
+        long usable = storage.usableBytes(folder);
+        if (bytes > usable / 2) {
+            throw new IOException(
+                    "the copy needs " + bytes + " bytes, more than half of the " + usable + " that are free");
+        }
+        for (LogSegment segment : segments) {
+            try (LogFile target = storage.open(
+                    folder.resolve("%020d.log".formatted(segment.baseOffset())), LogStorage.Access.CREATE)) {
+                for (long at = from; at < segment.sizeInBytes(); at += buffer.limit()) {
+                    buffer.clear().limit((int) Math.min(BUFFER_BYTES, segment.sizeInBytes() - at));
+                    if (segment.file().read(buffer, at) == 0) {
+                        throw new IOException("'" + segment.path() + "' ends at byte " + at);
+                    }
+                    target.write(buffer.flip(), at - from);
+                }
+                target.force();
+            }
+            from = 0;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.moldau.metadata.controller;
+
+import io.moldau.common.Uuid;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// What the heartbeats of each registered process have shown: how far it has written to its directories, and whether it
+/// still runs when another process asks for its id with the same directories.
+///
+/// The second question is settled by a challenge. The controller puts a number into its heartbeat responses from the
+/// moment the newcomer first asks, and a heartbeat that repeats the number was sent after that moment.
+///
+/// Pure, and only in the memory of the active controller. Owned by the controller's thread. It has at most one entry
+/// for each registered broker.
+public final class BrokerProcesses {
+
+    /// What is known of the registered process when another one asks for its id.
+    public enum Liveness {
+        /// No heartbeat came to this controller, or the connection they came over has ended.
+        NOT_HEARD,
+        /// It sends heartbeats and has not answered the challenge yet.
+        UNDECIDED,
+        /// It has answered the challenge, so both processes run.
+        RUNNING
+    }
+
+    private static final class Process {
+        private final long brokerEpoch;
+        private long writeCount;
+        private boolean connected;
+        private @Nullable Uuid newcomer;
+        private long challenge;
+        private boolean answered;
+
+        Process(long brokerEpoch) {
+            this.brokerEpoch = brokerEpoch;
+        }
+    }
+
+    private final Map<Integer, Process> processes = new HashMap<>();
+    private final Map<Integer, String> refusedClones = new HashMap<>();
+
+    /// A heartbeat of the current registration arrived.
+    ///
+    /// @param challenge the one it repeats, 0 if none
+    public void heard(int brokerId, long brokerEpoch, long writeCount, long challenge) {
+        Process process = process(brokerId, brokerEpoch);
+        process.writeCount = Math.max(process.writeCount, writeCount);
+        process.connected = true;
+        process.answered |= challenge != 0 && challenge == process.challenge;
+    }
+
+    public void connectionEnded(int brokerId, long brokerEpoch) {
+        Process process = known(brokerId, brokerEpoch);
+        if (process != null) {
+            process.connected = false;
+        }
+    }
+
+    /// The highest write count that the registration reported, 0 if none is known.
+    public long writeCount(int brokerId, long brokerEpoch) {
+        Process process = known(brokerId, brokerEpoch);
+        return process == null ? 0 : process.writeCount;
+    }
+
+    /// Another process asks for the id of this registration. Starts a challenge, unless one is open.
+    ///
+    /// @param newcomer the other process's incarnation
+    public Liveness contest(int brokerId, long brokerEpoch, Uuid newcomer) {
+        Process process = process(brokerId, brokerEpoch);
+        if (!newcomer.equals(process.newcomer)) {
+            process.newcomer = newcomer;
+            // Incarnations are random, so no earlier challenge of any controller had this number.
+            process.challenge = (newcomer.mostSignificantBits() ^ newcomer.leastSignificantBits()) | 1;
+            process.answered = false;
+        }
+        if (process.answered) {
+            return Liveness.RUNNING;
+        }
+        return process.connected ? Liveness.UNDECIDED : Liveness.NOT_HEARD;
+    }
+
+    /// What the registration's next heartbeat has to repeat, 0 if nothing.
+    public long challenge(int brokerId, long brokerEpoch) {
+        Process process = known(brokerId, brokerEpoch);
+        return process == null || process.answered ? 0 : process.challenge;
+    }
+
+    /// A second process of this broker was refused for good.
+    public void cloneRefused(int brokerId, String message) {
+        refusedClones.put(brokerId, message);
+    }
+
+    /// The messages of the refusals since the last call, by broker id.
+    Map<Integer, String> takeRefusedClones() {
+        var taken = Map.copyOf(refusedClones);
+        refusedClones.clear();
+        return taken;
+    }
+
+    /// Forgets the brokers that are no longer registered.
+    public void retain(IntPredicate registered) {
+        processes.keySet().removeIf(id -> !registered.test(id));
+    }
+
+    public void clear() {
+        processes.clear();
+    }
+
+    private @Nullable Process known(int brokerId, long brokerEpoch) {
+        Process process = processes.get(brokerId);
+        return process != null && process.brokerEpoch == brokerEpoch ? process : null;
+    }
+
+    private Process process(int brokerId, long brokerEpoch) {
+        Process process = known(brokerId, brokerEpoch);
+        if (process == null) {
+            process = new Process(brokerEpoch);
+            processes.put(brokerId, process);
+        }
+        return process;
+    }
+}

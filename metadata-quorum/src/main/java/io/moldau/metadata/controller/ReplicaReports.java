@@ -1,0 +1,92 @@
+package io.moldau.metadata.controller;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.partition.LogPosition;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.partition.ReportedLogs;
+import io.moldau.metadata.record.MetadataRecords;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+
+/// Where the logs of partitions without a leader end, as brokers report in their heartbeats. Kept only in the memory
+/// of the active controller: brokers repeat their reports until the partition has a leader.
+///
+/// A report holds for one registration of its broker and one leader epoch of its partition, in which the log cannot
+/// change. There is at most one for each replica in the metadata.
+///
+/// Pure. Owned by the controller's thread.
+public final class ReplicaReports {
+
+    private record Key(Uuid topicId, int partition) {}
+
+    private record Report(int leaderEpoch, LogPosition position) {}
+
+    /// @param sendsReports false for a broker of an older release
+    private record Sender(long brokerEpoch, boolean sendsReports, Map<Key, Report> reports) {}
+
+    private final Map<Integer, Sender> senders = new HashMap<>();
+
+    /// Takes the reports of a heartbeat whose broker epoch is the registered one, and drops the broker's outdated ones.
+    public void add(MetadataImage image, BrokerHeartbeatRequest heartbeat) {
+        int brokerId = heartbeat.getBrokerId();
+        Sender sender = senders.get(brokerId);
+        if (sender == null || sender.brokerEpoch() != heartbeat.getBrokerEpoch()) {
+            sender = new Sender(heartbeat.getBrokerEpoch(), heartbeat.getReportsPositions(), new HashMap<>());
+            senders.put(brokerId, sender);
+            senders.keySet().removeIf(id -> image.cluster().broker(id) == null);
+        }
+        for (ReplicaPosition it : heartbeat.getPositionsList()) {
+            sender.reports()
+                    .merge(
+                            new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()),
+                            new Report(
+                                    it.getLeaderEpoch(),
+                                    new LogPosition(it.getLastEpoch(), it.getEndOffset(), it.getHighWatermark())),
+                            (known, next) -> next.leaderEpoch() < known.leaderEpoch() ? known : next);
+        }
+        sender.reports().entrySet().removeIf(entry -> {
+            PartitionRegistration partition = image.topics()
+                    .partition(entry.getKey().topicId(), entry.getKey().partition());
+            return partition == null
+                    || partition.hasLeader()
+                    || partition.leaderEpoch() != entry.getValue().leaderEpoch()
+                    || !partition.replicas().contains(brokerId);
+        });
+    }
+
+    /// What is known of the replicas of a partition without a leader.
+    ///
+    /// @param flushed whether its topic acknowledges records only after an fsync
+    public ReportedLogs of(
+            MetadataImage image, Uuid topicId, int partitionId, PartitionRegistration partition, boolean flushed) {
+        var key = new Key(topicId, partitionId);
+        var positions = new HashMap<Integer, LogPosition>();
+        var expected = new HashSet<Integer>();
+        boolean olderRelease = false;
+        for (int id : partition.replicas()) {
+            Sender sender = senders.get(id);
+            BrokerRegistration broker = image.cluster().broker(id);
+            if (sender == null || broker == null || broker.epoch() != sender.brokerEpoch()) {
+                continue;
+            }
+            Report report = sender.reports().get(key);
+            if (report != null && report.leaderEpoch() == partition.leaderEpoch()) {
+                positions.put(id, report.position());
+            } else if (sender.sendsReports()) {
+                expected.add(id);
+            } else {
+                olderRelease = true;
+            }
+        }
+        return new ReportedLogs(positions, expected, olderRelease, flushed);
+    }
+
+    public void clear() {
+        senders.clear();
+    }
+}

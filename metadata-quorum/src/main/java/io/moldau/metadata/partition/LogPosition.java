@@ -1,0 +1,20 @@
+package io.moldau.metadata.partition;
+
+/// Where a replica's log ends, as its broker reported while the partition had no leader.
+///
+/// @param lastEpoch the latest leader epoch in the log, -1 if it has none
+/// @param endOffset the next offset to be written
+/// @param highWatermark up to where the replica knows that records are committed; may be out of date
+public record LogPosition(int lastEpoch, long endOffset, long highWatermark) {
+
+    /// A replica that has never had a record, or has lost all of them.
+    public static final LogPosition EMPTY = new LogPosition(-1, 0, 0);
+
+    /// A later leader epoch wins, then the higher end offset. A log that retention has emptied may have no epoch; all
+    /// below its end was committed, so the end offset alone decides.
+    public boolean isLongerThan(LogPosition other) {
+        return lastEpoch < 0 || other.lastEpoch < 0 || lastEpoch == other.lastEpoch
+                ? endOffset > other.endOffset
+                : lastEpoch > other.lastEpoch;
+    }
+}
