@@ -150,7 +150,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} leads a partition though it was not in sync"
-          description: "Records that were acknowledged may be gone. `unclean.leader.election.enable` is on for the topic, or somebody asked for it; the log of the active controller names the partition."
+          description: "Records that were acknowledged may be gone. Either no replica was known to be complete, after a power loss or a replaced or restored disk, and the longest log was elected; or `unclean.leader.election.enable` is on, or somebody asked for it. Delete nothing: a replica that had more keeps it aside, and `moldau doctor` names the folder."
       - alert: MoldauWrongEpochInMetadataLog
         expr: "increase(moldau_quorum_epoch_mismatches_total[10m]) > 0"
         labels:

@@ -336,7 +336,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 leads a partition though it was not in sync"
-              description: "Records that were acknowledged may be gone. `unclean.leader.election.enable` is on for the topic, or somebody asked for it; the log of the active controller names the partition."
+              description: "Records that were acknowledged may be gone. Either no replica was known to be complete, after a power loss or a replaced or restored disk, and the longest log was elected; or `unclean.leader.election.enable` is on, or somebody asked for it. Delete nothing: a replica that had more keeps it aside, and `moldau doctor` names the folder."
   - interval: 30s
     name: MoldauWrongEpochInMetadataLog
     input_series:

@@ -149,8 +149,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                         + (absent.isEmpty()
                                 ? "If this lasts, look for a failed log directory or a corrupt log with 'moldau doctor'."
                                 : "Start the brokers " + absent + " with their data.")
-                        + " Only if that data is gone for good, 'moldau topics elect " + example.topic() + " -p "
-                        + example.partition()
-                        + " --unclean' elects the longest available log and loses what it lacks.");
+                        + " Only if that data is gone for good, 'moldau configs set topic " + example.topic()
+                        + " unclean.leader.election.enable=true' elects the longest available log and loses what it"
+                        + " lacks; set it to false again afterwards.");
     }
 }

@@ -144,6 +144,17 @@ public final class Explanation {
                     partition.replicas().size() == 1 ? "More replicas would have kept it online." : ""));
         }
         List<Integer> mayLead = partition.isr().isEmpty() ? partition.eligible() : partition.isr();
+        if (mayLead.isEmpty() && partition.replicas().size() > 1) {
+            causes.add(Finding.problem(
+                    "no replica is known to have every acknowledged record, after a power loss or a replaced or restored disk",
+                    "Start all of brokers " + ids(partition.replicas())
+                            + " with their data: the longest log is elected once all have reported."));
+            partition.replicas().stream()
+                    .filter(id -> !picture.serves(id))
+                    .map(id -> whyAbsent(picture, id, partition))
+                    .filter(Objects::nonNull)
+                    .forEach(causes::add);
+        }
         for (int id : mayLead) {
             Finding down = whyAbsent(picture, id, partition);
             if (down == null) {
@@ -159,8 +170,10 @@ public final class Explanation {
             } else {
                 causes.add(Finding.problem(
                                 "broker " + id + " is the one that has every acknowledged record (in-sync replicas: "
-                                        + ids(mayLead) + ")",
-                                "")
+                                        + ids(mayLead) + "), unless its disk has been replaced or restored since",
+                                partition.replicas().size() == 1
+                                        ? ""
+                                        : "If it has, start it and the other replicas anyway: the longest log is elected once all have reported.")
                         .because(List.of(down)));
             }
         }
@@ -176,10 +189,11 @@ public final class Explanation {
             }
         }
         if (!behind.isEmpty()) {
-            causes.add(Finding.note(
-                    "broker " + ids(behind) + " serves, and may lack acknowledged records",
-                    "If the others are lost for good: 'moldau configs set topic " + topic.name()
-                            + " unclean.leader.election.enable=true' brings it back, and loses what it lacks."));
+            causes.add(
+                    Finding.note(
+                            "broker " + ids(behind) + " serves, and may lack acknowledged records",
+                            "If the others are lost for good: 'moldau configs set topic " + topic.name()
+                                    + " unclean.leader.election.enable=true' elects the longest available log, and loses what that lacks."));
         }
         return causes;
     }

@@ -1,0 +1,151 @@
+package io.moldau.metadata.controller.op;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.BrokerHeartbeats;
+import io.moldau.metadata.controller.BrokerProcesses;
+import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.TopicRecord;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/// Three replicas go down one after the other, broker 0 last, and come back with more or less of their data.
+class LostReplicasTest {
+
+    private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
+    private static final Uuid TOPIC = new Uuid(70, 70);
+
+    private final BrokerProcesses processes = new BrokerProcesses();
+    private final BrokerHeartbeats sessions = new BrokerHeartbeats(1L << 40);
+    private BrokerHeartbeat heartbeat = new BrokerHeartbeat(SETTINGS);
+    private MetadataImage image = TestImages.withBrokers(3);
+
+    private void allGoDown(boolean eligibleLeaders) {
+        heartbeat = new BrokerHeartbeat(SETTINGS);
+        image = eligibleLeaders ? TestImages.withEligibleLeaders(TestImages.withBrokers(3)) : TestImages.withBrokers(3);
+        var id = MetadataRecords.id(TOPIC);
+        image = TestImages.apply(
+                image,
+                List.of(
+                        MetadataRecords.of(TopicRecord.newBuilder()
+                                .setName("t")
+                                .setTopicId(id)
+                                .build()),
+                        MetadataRecords.of(PartitionRecord.newBuilder()
+                                .setTopicId(id)
+                                .addAllReplicas(List.of(0, 1, 2))
+                                .addAllIsr(List.of(0, 1, 2))
+                                .addAllDirectories(
+                                        MetadataRecords.ids(List.of(new Uuid(60, 0), new Uuid(60, 1), new Uuid(60, 2))))
+                                .build())));
+        for (int broker : List.of(2, 1, 0)) {
+            image = TestImages.apply(
+                    image,
+                    new FenceBroker(SETTINGS).plan(image, broker, 100 + broker).records());
+        }
+    }
+
+    private PartitionRegistration partition() {
+        return TestImages.partition(image, "t", 0);
+    }
+
+    private static RunEvidence.Builder killed(int broker) {
+        return RunEvidence.newBuilder()
+                .setBrokerEpoch(100 + broker)
+                .setSameBoot(true)
+                .setSameFiles(true)
+                .setWriteCount(5);
+    }
+
+    private static RegisterBrokerRequest registration(int broker, RunEvidence.Builder run) {
+        return TestImages.registration(broker, new Uuid(9, broker)).toBuilder()
+                .setPreviousRun(run)
+                .build();
+    }
+
+    private void start(int broker, RunEvidence.Builder run, long endOffset) {
+        image = TestImages.apply(
+                image,
+                new RegisterBroker(SETTINGS, processes)
+                        .plan(image, registration(broker, run), false)
+                        .records());
+        long epoch = Objects.requireNonNull(image.cluster().broker(broker)).epoch();
+        sessions.register(broker, epoch, 0, 0);
+        sessions.touch(broker, epoch, 1_000, 0);
+        var request = BrokerHeartbeatRequest.newBuilder()
+                .setBrokerId(broker)
+                .setBrokerEpoch(epoch)
+                .setReportsPositions(true)
+                .addPositions(ReplicaPosition.newBuilder()
+                        .setTopicId(MetadataRecords.id(TOPIC))
+                        .setLeaderEpoch(partition().leaderEpoch())
+                        .setEndOffset(endOffset)
+                        .setHighWatermark(endOffset));
+        image = TestImages.apply(
+                image, heartbeat.plan(image, request.build(), sessions).records());
+    }
+
+    @Test
+    void aLastLeaderThatLostDataWaitsForAllReplicasAndTheLongestLeads() {
+        processes.heard(0, 100, 5, 0);
+        for (boolean eligibleLeaders : List.of(true, false)) {
+            for (var run : List.of(
+                    killed(0).setSameBoot(false),
+                    killed(0).setSameFiles(false),
+                    killed(0).setBrokerEpoch(7),
+                    killed(0).setBrokerEpoch(-1),
+                    killed(0).setWriteCount(4))) {
+                allGoDown(eligibleLeaders);
+                start(0, run, 10);
+                start(2, killed(2), 50);
+                assertThat(partition().hasLeader()).as("%s", run).isFalse();
+                start(1, killed(1), 90);
+                assertThat(partition().leader()).as("%s", run).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    void aProcessThatWasOnlyKilledLeadsAtOnce() {
+        for (boolean eligibleLeaders : List.of(true, false)) {
+            allGoDown(eligibleLeaders);
+            start(0, killed(0), 100);
+            assertThat(partition().leader()).isZero();
+        }
+    }
+
+    @Test
+    void anotherReplicasReportExposesARollbackThatTheBrokerCannotSee() {
+        for (boolean eligibleLeaders : List.of(true, false)) {
+            allGoDown(eligibleLeaders);
+            start(1, killed(1), 90);
+            start(0, killed(0), 10);
+            assertThat(partition().hasLeader()).isFalse();
+            start(2, killed(2), 50);
+            assertThat(partition().leader()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aCloneIsRefusedOnceTheRunningBrokerAnswersTheChallenge() {
+        var register = new RegisterBroker(SETTINGS, processes);
+        var clone = registration(0, killed(0).setSameFiles(false));
+        processes.heard(0, 100, 5, 0);
+        assertThatThrownBy(() -> register.plan(image, clone, true)).hasMessageContaining("may still run");
+        processes.heard(0, 100, 5, processes.challenge(0, 100));
+        assertThatThrownBy(() -> register.plan(image, clone, true))
+                .hasMessageContaining("Two processes run as broker 0");
+    }
+}
