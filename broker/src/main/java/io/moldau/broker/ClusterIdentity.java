@@ -26,9 +26,13 @@ final class ClusterIdentity {
 
     private final NodeConfig config;
     private final ControllerSeeds seeds;
+    private final CompletableFuture<Optional<Uuid>> founding;
     private final RandomGenerator random;
 
-    ClusterIdentity(NodeConfig config, ControllerSeeds seeds, RandomGenerator random) {
+    /// @param controller this node's own, null if it is none
+    ClusterIdentity(
+            NodeConfig config, ControllerSeeds seeds, @Nullable ControllerRole controller, RandomGenerator random) {
+        this.founding = controller == null ? new CompletableFuture<>() : controller.founding();
         this.config = config;
         this.seeds = seeds;
         this.random = random;
@@ -41,29 +45,29 @@ final class ClusterIdentity {
         if (known == null && config.isController()) {
             known = ControllerRole.clusterIdOnDisk(config);
         }
-        if (known == null
-                && config.isController()
-                && seeds.bootstrap().isEmpty()
-                && seeds.otherVoters().isEmpty()) {
-            return Uuid.random(random).toString();
-        }
-        return known;
+        return known == null && founding.isDone() ? newId(founding.join()).toString() : known;
     }
 
-    /// Asks the controllers which cluster this is.
+    /// Fixed voters found a cluster together, so each must come to the same id.
+    private Uuid newId(Optional<Uuid> ofAnotherFounder) {
+        return ofAnotherFounder.orElseGet(
+                () -> seeds.otherVoters().isEmpty() ? Uuid.random(random) : ClusterFinder.idOf(seeds.voters()));
+    }
+
+    /// Asks the controllers which cluster this is, until one knows or this node's own founds one.
     Uuid find(PeerClients connections, Time time, Timer timer) {
         List<ControllerAddress> others = new ArrayList<>(seeds.otherVoters());
         others.addAll(seeds.bootstrap());
-        boolean founder = config.isController() && !config.voters().isEmpty();
-        // A majority of the voters without a past has none: what there might have been is lost. Nothing could go on
-        // with fewer anyway.
-        int enough = founder ? config.voters().size() / 2 : Integer.MAX_VALUE;
-        try (ClusterFinder finder = new ClusterFinder(config.nodeId(), others, enough, connections, time, timer)) {
-            CompletableFuture<Optional<Uuid>> found = finder.find();
-            Optional<Uuid> id = config.isController()
-                    ? found.get()
-                    : found.get(config.get(ClusterKeys.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS), TimeUnit.MILLISECONDS);
-            return id.orElseGet(() -> ClusterFinder.idOf(seeds.voters()));
+        // That controllers know no cluster is no proof that there is none: the admission decides that.
+        try (var finder = new ClusterFinder(config.nodeId(), others, Integer.MAX_VALUE, connections, time, timer)) {
+            CompletableFuture<Optional<Uuid>> found =
+                    others.isEmpty() ? founding : finder.find().applyToEither(founding, id -> id);
+            return newId(
+                    config.isController()
+                            ? found.get()
+                            : found.get(
+                                    config.get(ClusterKeys.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS),
+                                    TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             throw new StartException(
                     "No controller answered within initial.broker.registration.timeout.ms. Check "

@@ -32,11 +32,15 @@ import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftRequests;
+import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -57,11 +61,11 @@ final class ControllerRole implements AutoCloseable {
     private final CompletableFuture<DataDirectories> directories;
     private final CompletableFuture<PeerClients> peers = new CompletableFuture<>();
     private final PeerRaftTransport transport = new PeerRaftTransport(peers);
+    private final Admission admission;
     private final CompletableFuture<MetadataQuorumNode> quorum;
     private final NodeToController channel;
 
     /// @param events of this controller while it is active
-    /// @param bootstrap where the quorum is found, without this node
     /// @param directories to be completed by the node when it knows its cluster
     ControllerRole(
             NodeConfig config,
@@ -69,21 +73,42 @@ final class ControllerRole implements AutoCloseable {
             NodeServices services,
             ControllerMetrics events,
             ConfigResolver resolver,
-            List<ControllerAddress> bootstrap,
-            CompletableFuture<DataDirectories> directories) {
+            ControllerSeeds seeds,
+            CompletableFuture<DataDirectories> directories)
+            throws IOException {
         this.config = config;
         this.settings = settings;
         this.services = services;
         this.events = events;
-        this.bootstrap = bootstrap;
+        this.bootstrap = seeds.bootstrap();
         this.directories = directories;
+        this.admission = Admission.start(
+                AdmissionSetup.of(
+                        config, seeds, config.metadataLogDir().resolve(METADATA_DIRECTORY), address(), voters()),
+                transport,
+                services.time(),
+                services.hazards(),
+                services.faults());
         this.quorum = directories.thenApplyAsync(
                 opened -> startQuorum(opened, resolver),
                 task -> Thread.ofPlatform()
                         .name("moldau-quorum-start")
                         .daemon(true)
                         .start(task));
-        this.channel = new LateController(quorum.thenApply(MetadataQuorumNode::nodeToController));
+        this.channel = new LateController(
+                quorum.thenApply(MetadataQuorumNode::nodeToController),
+                fetch -> admission.askedForMetadata(fetch.getBrokerId(), MetadataRecords.uuid(fetch.getIncarnation())));
+    }
+
+    /// Completes if this controller is to found a cluster, with the id that another founder already has.
+    CompletableFuture<Optional<Uuid>> founding() {
+        return admission.founding();
+    }
+
+    private List<Voter> voters() {
+        return config.voters().stream()
+                .map(voter -> new Voter(voter.id(), Uuid.ZERO, voter.host(), voter.port()))
+                .toList();
     }
 
     /// As the rest of the node sees it.
@@ -143,10 +168,15 @@ final class ControllerRole implements AutoCloseable {
     private RaftRequests raft() {
         return (kind, request) -> {
             MetadataQuorumNode node = node();
-            return node == null
-                    ? CompletableFuture.failedFuture(
-                            new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is starting."))
-                    : node.raftRequests().handle(kind, request);
+            if (node != null) {
+                return node.raftRequests().handle(kind, request);
+            }
+            if (kind == RaftMessage.STATUS) {
+                return admission.onStatus(request);
+            }
+            admission.addressedAsVoter();
+            return CompletableFuture.failedFuture(
+                    new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is starting."));
         };
     }
 
@@ -196,6 +226,7 @@ final class ControllerRole implements AutoCloseable {
         List<Endpoint> listeners = Advertised.endpoints(config, bound).stream()
                 .filter(endpoint -> config.isControllerListener(endpoint.listenerName()))
                 .toList();
+        admission.listening();
         quorum.thenAccept(node -> node.register(listeners, BrokerSettings.FEATURES, controllers.active(), timer));
     }
 
@@ -227,9 +258,7 @@ final class ControllerRole implements AutoCloseable {
                 config.metadataLogDir().resolve(METADATA_DIRECTORY),
                 opened.directoryIds()
                         .get(config.metadataLogDir().toAbsolutePath().normalize()),
-                config.voters().stream()
-                        .map(voter -> new Voter(voter.id(), Uuid.ZERO, voter.host(), voter.port()))
-                        .toList(),
+                voters(),
                 address(),
                 bootstrap.stream()
                         .map(server -> new MetadataQuorumConfig.Address(server.host(), server.port()))
@@ -254,7 +283,9 @@ final class ControllerRole implements AutoCloseable {
                             events,
                             services.faults(),
                             probe(),
-                            transport));
+                            transport),
+                    admission,
+                    services.hazards());
         } catch (IOException e) {
             throw new StartException("The metadata quorum cannot start: " + e.getMessage(), e);
         }
@@ -267,7 +298,13 @@ final class ControllerRole implements AutoCloseable {
 
     /// Done when this node is a member of the quorum, whether that has a leader or not.
     CompletableFuture<Void> started() {
-        return quorum.thenAccept(node -> {});
+        return quorum.thenCompose(node -> admission.whenAdmitted());
+    }
+
+    /// Whether it is a member of the quorum that has known a leader since its start.
+    boolean hasJoined() {
+        MetadataQuorumNode node = node();
+        return node != null && node.quorum().hasJoined();
     }
 
     /// @throws StartException if the quorum's member cannot start
@@ -293,6 +330,7 @@ final class ControllerRole implements AutoCloseable {
         if (node != null) {
             node.close();
         }
+        admission.close();
         transport.close();
     }
 }

@@ -39,6 +39,16 @@ final class ControllerSeeds {
         return bootstrap;
     }
 
+    /// Whether `controller.quorum.bootstrap.servers` begins with this node, or names no other.
+    boolean isFirstBootstrapServer() {
+        if (bootstrap.isEmpty()) {
+            return true;
+        }
+        NodeConfig.HostPort first = config.bootstrapServers().getFirst();
+        return !first.host().equals(bootstrap.getFirst().host())
+                || first.port() != bootstrap.getFirst().port();
+    }
+
     private static List<ControllerAddress> othersOf(NodeConfig config) {
         return config.bootstrapServers().stream()
                 .filter(server -> !isOwnController(config, server))

@@ -103,18 +103,19 @@ public final class Node implements AutoCloseable {
                         services,
                         access.controllerEvents(services.meters().controller()),
                         resolver,
-                        seeds.bootstrap(),
+                        seeds,
                         opened)
                 : null;
 
-        // Where nobody has to be asked the quorum elects itself while the rest is put together.
-        ClusterIdentity identity = new ClusterIdentity(config, seeds, services.random());
-        String known = identity.known();
-        if (known != null) {
-            opened.complete(openDirectories(known));
-        }
+        ClusterIdentity identity = new ClusterIdentity(config, seeds, controller, services.random());
+        String known;
         NodeBase base;
         try {
+            // Where nobody has to be asked the quorum elects itself while the rest is put together.
+            known = identity.known();
+            if (known != null) {
+                opened.complete(openDirectories(known));
+            }
             base = NodeBase.open(config, settings, services, access, resolver, seeds, controller, closings);
             if (controller != null) {
                 listen(controller, base);
@@ -326,6 +327,7 @@ public final class Node implements AutoCloseable {
                 base.tls()::states,
                 () -> parts.ready().isDone()
                         && !parts.ready().isCompletedExceptionally()
+                        && (controller == null || controller.hasJoined())
                         && (broker == null || !broker.isFenced())
                         && !services.hazards().blocksReadiness(),
                 stopped::get,

@@ -192,7 +192,11 @@ class ElasticQuorumTest {
             QuorumInfo moved = await(
                     admin,
                     info -> info.voters().stream()
-                            .anyMatch(voter -> voter.replicaId() == 2 && voter.logEndOffset() >= info.highWatermark()));
+                                    .anyMatch(voter ->
+                                            voter.replicaId() == 2 && voter.logEndOffset() >= info.highWatermark())
+                            // The leader finds it before it has registered its new address.
+                            && Objects.requireNonNull(info.nodes().get(2)).endpoints().stream()
+                                    .noneMatch(known -> known.port() == ports.get(1)));
             assertThat(Objects.requireNonNull(moved.nodes().get(2)).endpoints())
                     .singleElement()
                     .satisfies(known -> assertThat(known.port()).isEqualTo(ports.get(4)));

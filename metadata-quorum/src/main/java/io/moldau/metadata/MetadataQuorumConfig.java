@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param address where other controllers reach this one: its first controller listener; null: nowhere, so it can only
 ///     be alone
 /// @param bootstrapServers `controller.quorum.bootstrap.servers`: where a dynamic quorum is found. A new node that
-///     finds nobody but itself there begins a quorum of its own
+///     finds nobody but itself there founds a quorum of its own, unless a cluster has existed
 /// @param autoJoin `controller.quorum.auto.join.enable`: become a voter without being told to
 /// @param electionTimeoutMinMs `controller.quorum.election.timeout.ms`, the shorter end of the range
 /// @param electionTimeoutMaxMs the longer end

@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.metadata.channel.ControllerChannels;
@@ -22,6 +23,9 @@ import io.moldau.metadata.image.VersionRange;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.admission.AdmissionSettings;
+import io.moldau.metadata.quorum.admission.PeerAddress;
 import io.moldau.metadata.quorum.ratis.QuorumDirectory;
 import io.moldau.metadata.quorum.ratis.RatisQuorum;
 import io.moldau.metadata.quorum.ratis.RatisQuorumConfig;
@@ -136,6 +140,35 @@ public final class MetadataQuorumNode implements AutoCloseable {
     ///
     /// @throws IOException if the directory belongs to another node or cluster, the or the log is damaged or gone
     public static MetadataQuorumNode start(MetadataQuorumConfig config, Services services) throws IOException {
+        MetadataQuorumConfig.Address address = config.address();
+        var settings = new AdmissionSettings(
+                config.nodeId(),
+                config.directory(),
+                address == null ? null : new PeerAddress(address.host(), address.port()),
+                config.voters(),
+                config.bootstrapServers().stream()
+                        .filter(server -> !server.equals(address))
+                        .map(server -> new PeerAddress(server.host(), server.port()))
+                        .toList(),
+                !config.voters().isEmpty() || !joinsOthers(config),
+                0,
+                "");
+        var hazards = new Hazards();
+        Admission admission =
+                Admission.start(settings, services.transport(), services.time(), hazards, services.faults());
+        try {
+            return start(config, services, admission, hazards);
+        } catch (IOException | RuntimeException e) {
+            admission.close();
+            throw e;
+        }
+    }
+
+    /// The same for a node that has asked the other controllers before it knew its cluster.
+    ///
+    /// @param admission of this controller; closed with the node once that has started
+    public static MetadataQuorumNode start(
+            MetadataQuorumConfig config, Services services, Admission admission, Hazards hazards) throws IOException {
         Time time = services.time();
         QuorumDirectory directory = QuorumDirectory.open(
                 config.directory(), config.nodeId(), config.clusterId(), config.directoryId(), services.random());
@@ -145,7 +178,9 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 services.transport(),
                 time,
                 services.quorumMetrics(),
-                services.faults());
+                services.faults(),
+                admission,
+                hazards);
         var controller = new QuorumController(
                 config.nodeId(),
                 directory.clusterId(),
@@ -215,8 +250,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 config.raftProperties());
     }
 
-    /// A node that is to find its quorum elsewhere never begins one of its own: whether it is a voter is in its
-    /// log. One that knows nobody else is the first.
+    /// A node that is to find its quorum elsewhere is no voter by its settings: whether it is one is in its
+    /// log, and whether it founds the quorum is for its [Admission] to say.
     private static List<Voter> firstVoters(MetadataQuorumConfig config, Voter self) {
         if (!config.voters().isEmpty()) {
             return config.voters();

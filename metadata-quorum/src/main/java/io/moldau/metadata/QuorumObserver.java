@@ -40,6 +40,9 @@ final class QuorumObserver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumObserver.class);
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /// Longer than a controller holds a fetch: what it said about the leader is out of date then.
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(12);
+
     private static final long JOIN_TIMEOUT_MS = 30_000;
     private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -109,8 +112,10 @@ final class QuorumObserver implements AutoCloseable {
             fetcher = current;
             current.start();
         }
+        boolean silent = current.progress().silentNanos() > SILENT_NANOS;
         quorum.observed(
-                current.leaderId(), quorum.applied().image().provenance().epoch());
+                silent ? -1 : current.leaderId(),
+                quorum.applied().image().provenance().epoch());
         if (config.autoJoin()
                 && !asking
                 && current.whenCaughtUp().isDone()

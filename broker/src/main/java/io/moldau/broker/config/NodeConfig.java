@@ -598,8 +598,9 @@ public final class NodeConfig {
         }
         if (!parsed.isEmpty() && isController() && !ids.contains(nodeId)) {
             throw new ConfigException("process.roles has controller, but controller.quorum.voters="
-                    + String.join(",", texts) + " does not name node.id=" + nodeId + ". Add " + nodeId
-                    + "@host:port to it.");
+                    + String.join(",", texts) + " does not name node.id=" + nodeId + ". In a new cluster, add " + nodeId
+                    + "@host:port to it on all nodes. The voters of an existing cluster cannot change by this setting: give this node"
+                    + " process.roles=broker.");
         }
         if (!parsed.isEmpty() && !isController() && ids.contains(nodeId)) {
             throw new ConfigException("controller.quorum.voters=" + String.join(",", texts) + " names node.id=" + nodeId

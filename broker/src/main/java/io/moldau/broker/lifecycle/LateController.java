@@ -16,15 +16,24 @@ import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// A controller that is still starting: what it is asked waits until it is there. So the rest of a node can be put
 /// together in the meantime.
 public final class LateController implements NodeToController {
 
     private final CompletableFuture<? extends NodeToController> controller;
+    private final Consumer<FetchMetadataRequest> onFetch;
 
     public LateController(CompletableFuture<? extends NodeToController> controller) {
+        this(controller, request -> {});
+    }
+
+    /// @param onFetch sees each request for metadata as it arrives; must not block
+    public LateController(
+            CompletableFuture<? extends NodeToController> controller, Consumer<FetchMetadataRequest> onFetch) {
         this.controller = controller;
+        this.onFetch = onFetch;
     }
 
     @Override
@@ -49,6 +58,7 @@ public final class LateController implements NodeToController {
 
     @Override
     public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
+        onFetch.accept(request);
         return controller.thenCompose(it -> it.fetchMetadata(request));
     }
 

@@ -49,12 +49,7 @@ class ControllersIT {
             });
             first.close();
 
-            // It comes back with an empty volume, finds nobody but itself again, and begins a quorum that nobody joins.
-            try (var stray = controller(FIRST).withPeers(clients, peers)) {
-                stray.start();
-                create(admin, "beside-the-stray");
-            }
-            // What the README advises.
+            // It comes back with an empty volume, and names another controller.
             try (var back = controller(FIRST)
                     .withPeers(clients, peers)
                     .with("MOLDAU_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", NodeContainer.peerName(FIRST + 1) + ":9093")) {

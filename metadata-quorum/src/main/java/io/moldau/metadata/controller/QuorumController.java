@@ -1098,6 +1098,15 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
     /// While a batch hangs, those behind it still get an answer in time.
     private void failOverdue(long now) {
+        InFlight batch = inFlight;
+        if (batch != null) {
+            // A quorum whose disks hang keeps its leader and commits nothing.
+            batch.operations().stream()
+                    .filter(pending -> now - pending.deadlineNanos >= 0)
+                    .forEach(pending -> pending.future.completeExceptionally(new ApiException(
+                            Errors.REQUEST_TIMED_OUT,
+                            "The quorum did not commit the change within its time limit; it may still take effect.")));
+        }
         queue.removeIf(pending -> {
             if (now - pending.deadlineNanos < 0) {
                 return false;

@@ -64,6 +64,16 @@ public interface MetadataQuorum extends AutoCloseable {
                 state.leaderId(), state.epoch(), applied().position().index() + 1, List.of());
     }
 
+    /// When this node began to lead in the present term, wall clock; -1 if it does not lead or does not know.
+    default long leadingSinceMs() {
+        return -1;
+    }
+
+    /// Whether this controller has taken its place since its start: it waits for nothing, and has known a leader.
+    default boolean hasJoined() {
+        return true;
+    }
+
     /// What the library below tells of itself.
     default OwnMetrics ownMetrics() {
         return OwnMetrics.NONE;

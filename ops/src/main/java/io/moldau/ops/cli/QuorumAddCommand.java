@@ -4,7 +4,10 @@ import io.moldau.common.Uuid;
 import io.moldau.ops.report.QuorumReport;
 import io.moldau.ops.report.QuorumReport.Address;
 import io.moldau.ops.report.QuorumReport.Member;
+import io.moldau.ops.report.QuorumReport.Role;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,21 +49,22 @@ final class QuorumAddCommand extends VoterCommand {
 
     /// Who is meant, with directory and address.
     static Member find(QuorumReport quorum, int id, @Nullable Uuid directoryId, @Nullable Address endpoint) {
-        for (Member voter : quorum.voters()) {
-            if (voter.id() == id && (directoryId == null || directoryId.equals(voter.directoryId()))) {
-                throw new ToolException("Node " + id + " is a voter already.", "There is nothing to do.");
-            }
-        }
-        Member observer = quorum.observers().stream()
+        // A controller whose disk was replaced is listed with its old directory too, for a while.
+        Optional<Member> heardLast = quorum.observers().stream()
                 .filter(member ->
                         member.id() == id && (directoryId == null || directoryId.equals(member.directoryId())))
-                .findFirst()
-                .orElseThrow(() -> new ToolException(
-                        "No controller " + id + (directoryId == null ? "" : " with directory " + directoryId)
-                                + " follows the metadata log; those that follow are "
-                                + ids(quorum.observers()) + ".",
-                        "Start it with process.roles=controller and controller.quorum.bootstrap.servers, and wait until"
-                                + " 'moldau quorum status' shows it."));
+                .min(Comparator.comparingLong(QuorumAddCommand::silenceMs));
+        for (Member voter : quorum.voters()) {
+            if (voter.id() == id) {
+                refuseVoter(voter, heardLast);
+            }
+        }
+        Member observer = heardLast.orElseThrow(() -> new ToolException(
+                "No controller " + id + (directoryId == null ? "" : " with directory " + directoryId)
+                        + " follows the metadata log; those that follow are "
+                        + ids(quorum.observers()) + ".",
+                "Start it with process.roles=controller and controller.quorum.bootstrap.servers, and wait until"
+                        + " 'moldau quorum status' shows it."));
         if (observer.directoryId().equals(Uuid.ZERO)) {
             throw new ToolException(
                     "Node " + id + " follows the metadata log without a directory of its own: it is no controller.",
@@ -72,5 +76,23 @@ final class QuorumAddCommand extends VoterCommand {
                     "Add --endpoint LISTENER://HOST:PORT, or ask the controllers with --bootstrap-controller.");
         }
         return observer;
+    }
+
+    private static void refuseVoter(Member voter, Optional<Member> observer) {
+        int id = voter.id();
+        boolean dynamic = !voter.directoryId().equals(Uuid.ZERO);
+        Member successor = observer.filter(member -> dynamic
+                        && voter.role() != Role.LEADER
+                        && !member.directoryId().equals(voter.directoryId())
+                        && silenceMs(member) < silenceMs(voter))
+                .orElseThrow(() -> new ToolException("Node " + id + " is a voter already.", "There is nothing to do."));
+        throw new ToolException(
+                "Node " + id + " is a voter with directory " + voter.directoryId() + ", but runs with directory "
+                        + successor.directoryId() + ": its disk was replaced.",
+                "Run 'moldau quorum remove " + id + "', then 'moldau quorum add " + id + "'.");
+    }
+
+    private static long silenceMs(Member member) {
+        return member.sinceFetchMs().orElse(Long.MAX_VALUE);
     }
 }

@@ -59,7 +59,9 @@ public final class Tool {
         var quorum = new CommandLine(new QuorumCommand())
                 .addSubcommand(new QuorumStatusCommand(context))
                 .addSubcommand(new QuorumAddCommand(context))
-                .addSubcommand(new QuorumRemoveCommand(context));
+                .addSubcommand(new QuorumRemoveCommand(context))
+                .addSubcommand(new QuorumOrderCommand.Found(context))
+                .addSubcommand(new QuorumOrderCommand.Resume(context));
         var topics = new CommandLine(new TopicsCommand())
                 .addSubcommand(new TopicsCommand.Listing(context))
                 .addSubcommand(new TopicsCommand.Describe(context))

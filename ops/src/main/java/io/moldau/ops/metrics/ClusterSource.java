@@ -145,8 +145,10 @@ final class ClusterSource implements MetricSource {
                 if (replica.logEndOffset() >= 0) {
                     into.add(Metrics.VOTER_LAG, Math.max(0, leaderEnd - replica.logEndOffset()), id);
                 }
-                if (replica.lastFetchMs() >= 0) {
-                    into.add(Metrics.VOTER_SILENCE, Math.max(0, now - replica.lastFetchMs()) / 1e3, id);
+                // A voter that this leader has never heard has been silent for the whole term.
+                long heardMs = replica.lastFetchMs() >= 0 ? replica.lastFetchMs() : quorum.leadingSinceMs();
+                if (heardMs >= 0) {
+                    into.add(Metrics.VOTER_SILENCE, Math.max(0, now - heardMs) / 1e3, id);
                 }
             }
         }

@@ -156,8 +156,8 @@ final class Membership {
         if (voters.stream().anyMatch(voter -> voter.directoryId().equals(Uuid.ZERO))) {
             return CompletableFuture.failedFuture(new ApiException(
                     Errors.UNSUPPORTED_VERSION,
-                    "The voters of this cluster are fixed by controller.quorum.voters; a quorum that can change is"
-                            + " found by controller.quorum.bootstrap.servers."));
+                    "The voters of this cluster are fixed by controller.quorum.voters and cannot change; keep that"
+                            + " setting. Only a cluster that was founded without it can add and remove voters."));
         }
         if (!changing.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(busy());

@@ -1,28 +1,42 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.PeerAddress;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
 /// Where voters are reached.
 ///
-/// A registered controller's own word wins over the address in Raft's configuration, because Ratis never changes the
-/// latter: so a voter may move, and one that was alone and unreachable when the quorum began can be
-/// found later. Voters that `controller.quorum.voters` names are where it says, as in Kafka.
+/// Ratis never changes the addresses in its configuration, so they count last. A fixed voter is where
+/// `controller.quorum.voters` says at this start, as in Kafka. A dynamic one is where it last responded in person,
+/// which takes no quorum; else where it has registered.
 final class PeerAddresses {
 
     record Address(String host, int port) {}
 
     private final Map<String, Address> configured = new ConcurrentHashMap<>();
+    private final Map<String, Address> fixed;
+    private final Function<String, @Nullable PeerAddress> responded;
     private final IntFunction<@Nullable Address> registered;
 
+    /// @param voters as the settings name them
+    /// @param responded where a voter has responded, by key, or null
     /// @param registered the address a controller registered, by node id, or null
-    PeerAddresses(IntFunction<@Nullable Address> registered) {
+    PeerAddresses(
+            Collection<Voter> voters,
+            Function<String, @Nullable PeerAddress> responded,
+            IntFunction<@Nullable Address> registered) {
+        this.fixed = voters.stream()
+                .filter(voter -> !voter.host().isEmpty())
+                .collect(Collectors.toUnmodifiableMap(Voter::key, voter -> new Address(voter.host(), voter.port())));
+        this.responded = responded;
         this.registered = registered;
     }
 
@@ -42,7 +56,11 @@ final class PeerAddresses {
     /// @return null if nobody said where it is
     @Nullable
     Address find(String key) {
-        Address address = Voter.isFixed(key) ? null : registered.apply(Voter.nodeId(key));
+        Address address = fixed.get(key);
+        if (address == null && !Voter.isFixed(key)) {
+            PeerAddress found = responded.apply(key);
+            address = found == null ? registered.apply(Voter.nodeId(key)) : new Address(found.host(), found.port());
+        }
         return address == null ? configured.get(key) : address;
     }
 

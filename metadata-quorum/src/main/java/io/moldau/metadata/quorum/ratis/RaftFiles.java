@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.snapshot.ImageReader;
+import io.moldau.metadata.quorum.Voter;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
@@ -22,6 +23,7 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -304,6 +306,19 @@ final class RaftFiles {
                 .setConfigurationEntry(configuration)
                 .build()
                 .toByteArray());
+    }
+
+    /// The voters that were last known to be committed; empty if there are none yet. Changes nothing.
+    List<Voter> storedVoters() throws IOException {
+        ByteBuffer sealed = voters.read();
+        LogEntryProto stored = sealed == null
+                ? readVoters(group.resolve("current").resolve("raft-meta.conf"))
+                : LogEntryProto.parseFrom(sealed);
+        return stored == null
+                ? List.of()
+                : ProtoUtils.toRaftPeers(stored.getConfigurationEntry().getPeersList()).stream()
+                        .map(RatisQuorum::voter)
+                        .toList();
     }
 
     private void restoreVoters(Path file) throws IOException {

@@ -13,17 +13,17 @@ final class RatisProperties {
 
     private RatisProperties() {}
 
-    static RaftProperties of(RatisQuorumConfig config, boolean invited) {
+    static RaftProperties of(RatisQuorumConfig config, boolean invited, boolean alone) {
         var properties = new RaftProperties();
-        settings(config, invited).forEach(properties::set);
+        settings(config, invited, alone).forEach(properties::set);
         return properties;
     }
 
     /// Every key that is not at its default.
     ///
     /// @param invited a leader is about to make this controller a voter
-    static Map<String, String> settings(RatisQuorumConfig config, boolean invited) {
-        boolean alone = config.voters().size() == 1;
+    /// @param alone it is the only voter
+    static Map<String, String> settings(RatisQuorumConfig config, boolean invited, boolean alone) {
         var set = new TreeMap<String, String>();
         set.put("raft.rpc.type", TransportRpcType.class.getName());
         set.put("raft.server.rpc.timeout.min", config.rpcTimeoutMinMs() + "ms");
@@ -44,6 +44,7 @@ final class RatisProperties {
         // Drives the reset of connections that back off, see RatisQuorum.
         set.put("raft.server.notification.no-leader.timeout", "3s");
         // How long a leader that lost its majority refuses to stand again, even if only it has the newest log.
+        // Also the pause of its JVM after which a leader steps down.
         set.put("raft.server.leaderelection.leader.step-down.wait-time", "1s");
         // A JVM that was paused for a minute must come back, not close its server for ever.
         set.put("raft.server.close.threshold", "24h");
@@ -57,9 +58,11 @@ final class RatisProperties {
         set.put("raft.server.storage.free-space.min", "0");
         set.put("raft.server.log.corruption.policy", "WARN_AND_RETURN"); // with CommitMark as its guard
 
-        // Starts a thread for each entry on machines with few cores.
+        // Starts a thread for each entry on machines with few cores. Without it Ratis confirms repeated entries before
+        // they are fsynced, which LogWrites prevents.
         set.put("raft.server.log.append-entries.compose.enabled", "false");
-        // Would append a second entry after each commit.
+        // Would append a second entry after each commit. Without it Ratis forgets its commit index at a restart;
+        // CommitMark keeps it, for LogGuard and for the admission of voters.
         set.put("raft.server.log.log-metadata.enabled", "false");
         // The entries of a segment that is closed count as forced, whether they were or not: so none may wait for
         // others to be forced with.
@@ -72,7 +75,6 @@ final class RatisProperties {
         set.put("raft.server.log.appender.buffer.byte-limit", Integer.toString(APPENDER_BYTE_LIMIT));
         // One batch is in flight: waiting for more to join it only costs.
         set.put("raft.server.log.appender.wait-time.min", "0ms");
-        set.put("raft.server.log.appender.retry.policy", "1ms,5, 50ms,40, 400ms,1000000000");
         set.put("raft.server.log.appender.snapshot.chunk.size.max", "4MB");
         set.put("raft.server.log.purge.upto.snapshot.index", "true");
         set.put("raft.server.log.purge.preservation.log.num", "20000");

@@ -4,6 +4,7 @@ import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.FullDisk;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.quorum.Applied;
@@ -19,11 +20,16 @@ import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.metadata.quorum.SnapshotSource;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.admission.AdmissionSettings;
+import io.moldau.metadata.quorum.admission.LogPosition;
+import io.moldau.metadata.quorum.admission.PeerAddress;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftRequests;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -40,6 +47,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -58,7 +67,6 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
@@ -82,6 +90,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private static final long TICK_MS = 1000;
     private static final long TRANSFER_TIMEOUT_MS = 2000;
     private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
+    private static final long OPENING_TIMEOUT_SECONDS = 10;
 
     /// Longer than a leader waits for a new voter to catch up, see `raft.server.staging.timeout`.
     private static final long INVITATION_NANOS = TimeUnit.SECONDS.toNanos(40);
@@ -93,7 +102,12 @@ public final class RatisQuorum implements MetadataQuorum {
     private final RatisQuorumConfig config;
     private final QuorumDirectory directory;
     private final RaftTransport transport;
-    private final PeerAddresses addresses = new PeerAddresses(this::registeredAddress);
+    private final VoteSealing sealing;
+    private final Admission admission;
+    private final Hazards hazards;
+    private final DiskWatch diskWatch;
+    private final QuorumWatch quorumWatch;
+    private final PeerAddresses addresses;
     private final RatisRequests requests;
     private final Time time;
     private final QuorumMetrics metrics;
@@ -114,7 +128,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final long machineRun = CommitMark.machineRun();
     private volatile @Nullable RaftServer server;
     /// The server once it has started: a message that comes before would find it half open, and can spoil its start.
-    private volatile @Nullable RaftServer serving;
+    private volatile @Nullable GuardedServer serving;
 
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable RatisStateMachine stateMachine;
@@ -125,6 +139,9 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// The log had all that was committed: the mark may follow it. One that had not must be refused again.
     private volatile boolean whole;
+
+    /// A log has been opened since the start.
+    private volatile boolean opened;
 
     private volatile boolean closing;
     /// When the batch in flight was appended, 0 if none is.
@@ -140,6 +157,9 @@ public final class RatisQuorum implements MetadataQuorum {
     private long snapshotIndex = -1;
     private boolean markLagsBehind;
 
+    /// A member that founds its quorum without listening for nodes of an earlier one, and reports no hazards.
+    ///
+    /// @throws UncheckedIOException if the directory cannot be read
     public RatisQuorum(
             RatisQuorumConfig config,
             QuorumDirectory directory,
@@ -147,7 +167,65 @@ public final class RatisQuorum implements MetadataQuorum {
             Time time,
             QuorumMetrics metrics,
             FaultHandler faults) {
+        this(
+                config,
+                directory,
+                transport,
+                time,
+                metrics,
+                faults,
+                plainAdmission(config, directory, transport, time, faults),
+                new Hazards());
+    }
+
+    private static Admission plainAdmission(
+            RatisQuorumConfig config,
+            QuorumDirectory directory,
+            RaftTransport transport,
+            Time time,
+            FaultHandler faults) {
+        Voter self = config.self();
+        var settings = new AdmissionSettings(
+                self.nodeId(),
+                directory.path(),
+                self.host().isEmpty() ? null : new PeerAddress(self.host(), self.port()),
+                fixedVoters(config),
+                List.of(),
+                !config.voters().isEmpty(),
+                0,
+                "");
+        try {
+            return Admission.start(settings, transport, time, new Hazards(), faults);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<Voter> fixedVoters(RatisQuorumConfig config) {
+        return Voter.isFixed(config.self().key()) ? config.voters() : List.of();
+    }
+
+    /// @param admission of this controller, on the same directory; closed with the quorum
+    public RatisQuorum(
+            RatisQuorumConfig config,
+            QuorumDirectory directory,
+            RaftTransport transport,
+            Time time,
+            QuorumMetrics metrics,
+            FaultHandler faults,
+            Admission admission,
+            Hazards hazards) {
         this.config = config;
+        this.admission = admission;
+        this.hazards = hazards;
+        this.diskWatch = new DiskWatch(hazards, directory.path());
+        this.quorumWatch = new QuorumWatch(hazards, time.nanoseconds());
+        this.addresses = new PeerAddresses(
+                Stream.concat(config.voters().stream(), Stream.of(config.self()))
+                        .distinct()
+                        .toList(),
+                admission::addressOf,
+                this::registeredAddress);
         this.directory = directory;
         this.commitMark = directory.commitMark();
         var voteMark = directory.voteMark();
@@ -158,7 +236,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 directory.directoryId(),
                 commitMark,
                 voteMark);
-        var sealing = new VoteSealing(transport, voteMark);
+        this.sealing = new VoteSealing(transport, voteMark);
         this.transport = sealing;
         this.time = time;
         this.metrics = metrics;
@@ -179,8 +257,10 @@ public final class RatisQuorum implements MetadataQuorum {
                         RaftMessage.LEADER_GONE,
                         (kind, request) -> leaderWatch.onLeaderGone(request),
                         RaftMessage.PREPARE_TO_JOIN,
-                        (kind, request) -> prepareToJoin(request)),
-                sealing::answering);
+                        (kind, request) -> prepareToJoin(request),
+                        RaftMessage.STATUS,
+                        (kind, request) -> admission.onStatus(request)),
+                this::unserved);
         this.threads = new ThreadGroup("metadata-quorum-" + config.self().nodeId());
         this.maintenance = scheduler(name + "-maintenance");
         this.membership = new Membership(
@@ -213,7 +293,36 @@ public final class RatisQuorum implements MetadataQuorum {
     @Override
     public void start(QuorumListener toTell) throws IOException {
         listener = toTell;
-        if (config.voters().isEmpty() && !directory.isVoter()) {
+        admission.clusterIdKnown(directory.clusterId());
+        try {
+            checkStoredVoters();
+            openAtStart(toTell);
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        snapshotNanos = time.nanoseconds();
+        snapshotIndex = applied.position().index();
+        admission.attach(this::memberState);
+        var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
+        maintenance.scheduleWithFixedDelay(this::maintain, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        watching.scheduleWithFixedDelay(this::watch, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Ratis would go by the stored voters in silence, and those of the new list could elect each other.
+    private void checkStoredVoters() throws IOException {
+        Optional<String> mismatch = StoredVoters.mismatch(files.storedVoters(), fixedVoters(config));
+        if (mismatch.isPresent()) {
+            throw new IOException(mismatch.get() + " The log in " + directory.path() + " is unchanged.");
+        }
+    }
+
+    private void openAtStart(QuorumListener toTell) throws IOException {
+        // A lone voter elects itself without a message that could be held back, so its log stays closed while it waits.
+        boolean opens = admission.isWaiting()
+                ? admission.isRecovering() || fixedVoters(config).size() > 1
+                : admission.isFounder() || !config.voters().isEmpty() || directory.isVoter();
+        if (!opens) {
             LOG.info("this controller is no voter yet: {}", selfId);
         } else {
             // Ratis registers a bean for JMX on its way to start, which sets up the whole platform bean server: a good
@@ -221,21 +330,71 @@ public final class RatisQuorum implements MetadataQuorum {
             var beans = new Thread(ManagementFactory::getPlatformMBeanServer, "platform-mbean-server");
             beans.setDaemon(true);
             beans.start();
+            if (admission.isRecovering() && fixedVoters(config).isEmpty()) {
+                expectLeader();
+            }
+            open(toTell);
+        }
+    }
+
+    /// On the maintenance thread.
+    private void openLater() {
+        QuorumListener told = listener;
+        if (server == null && !opened && told != null && !closing) {
             try {
-                open(toTell);
-            } catch (IOException | RuntimeException e) {
-                close();
-                throw e;
+                open(told);
+            } catch (IOException e) {
+                faults.handle("opening the metadata log", e);
             }
         }
-        snapshotNanos = time.nanoseconds();
-        snapshotIndex = applied.position().index();
-        maintenance.scheduleWithFixedDelay(this::maintain, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
-        watching.scheduleWithFixedDelay(this::handOverWhatHangs, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void expectLeader() {
+        invited = true;
+        invitedNanos = time.nanoseconds();
+    }
+
+    /// A message of Raft has come while no log is open. On a network thread.
+    private void unserved(RaftMessage kind, ByteBuffer request) {
+        admission.addressedAsVoter();
+        if (kind == RaftMessage.HEARTBEAT
+                && fixedVoters(config).isEmpty()
+                && !admission.hadLog()
+                && isForSelf(request)) {
+            // The directory's id outlives the metadata log where only that was lost, and with it the voter's name.
+            inMaintenance(() -> {
+                if (listener != null && !opened && !admission.isFounder()) {
+                    admission.lostLog();
+                    expectLeader();
+                    openLater();
+                }
+            });
+        }
+    }
+
+    private boolean isForSelf(ByteBuffer heartbeat) {
+        try {
+            RaftRpcRequestProto header = RaftBytes.parse(AppendEntriesRequestProto.parser(), heartbeat)
+                    .getServerRequest();
+            return header.getReplyId().equals(selfId.toByteString())
+                    && header.getRaftGroupId().getId().equals(groupId.toByteString());
+        } catch (IOException e) {
+            LOG.debug("a heartbeat cannot be read", e);
+            return false;
+        }
+    }
+
+    /// The voters of a log that names none yet. Only the founder of a dynamic quorum is a voter by its own word.
+    private List<Voter> firstVoters() {
+        if (admission.isFounder() && config.voters().isEmpty()) {
+            return List.of(config.self());
+        }
+        boolean asConfigured = !fixedVoters(config).isEmpty() || admission.isFounder() || !invited;
+        return asConfigured ? config.voters() : List.of();
     }
 
     private void open(QuorumListener toTell) throws IOException {
-        LOG.debug("metadata quorum settings: {}", RatisProperties.settings(config, invited));
+        opened = true;
         var machine = new RatisStateMachine(
                 applied,
                 snapshots,
@@ -267,14 +426,18 @@ public final class RatisQuorum implements MetadataQuorum {
     private void startServer(RatisStateMachine machine) throws IOException {
         names.settle();
         snapshots.found(files.check());
+        List<Voter> first = firstVoters();
+        boolean alone = first.size() == 1 && files.storedVoters().size() <= 1;
+        LOG.debug("metadata quorum settings: {}", RatisProperties.settings(config, invited, alone));
+        admission.opening();
         RaftServer started = RaftServer.newBuilder()
                 .setServerId(selfId)
                 .setGroup(RaftGroup.valueOf(
-                        groupId, config.voters().stream().map(RatisQuorum::peer).toList()))
+                        groupId, first.stream().map(RatisQuorum::peer).toList()))
                 // The default formats; this takes what is there.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
-                .setProperties(RatisProperties.of(config, invited))
+                .setProperties(RatisProperties.of(config, invited, alone))
                 .setParameters(TransportRpcType.parameters(transport, addresses, time))
                 .setThreadGroup(threads)
                 .build();
@@ -282,13 +445,17 @@ public final class RatisQuorum implements MetadataQuorum {
         RaftServer.Division own = started.getDivision(groupId);
         division = own;
         machine.division(own);
+        var log = new OwnLog(own, applied, commitMark.read());
+        var guarded = new GuardedServer(
+                started, log, new LogGuard(log, hazards, directory.path()), admission, names, sealing);
+        ((TransportRpc) started.getServerRpc()).guardedBy(guarded);
         started.start();
-        serving = started;
         names.made();
         directory.markOpened();
         checkNothingCommittedIsLost(own);
         whole = true;
-        if (!config.voters().isEmpty()) {
+        serving = guarded;
+        if (!first.isEmpty()) {
             directory.markVoter(true);
         }
     }
@@ -449,7 +616,7 @@ public final class RatisQuorum implements MetadataQuorum {
         int size = 0;
         long index = from;
         for (; index <= appliedIndex && size < maxBytes; index++) {
-            @Nullable LogEntryProto entry = entry(log, index);
+            @Nullable LogEntryProto entry = OwnLog.entry(log, index);
             if (entry == null) {
                 // Purged: at the first one the reader needs a snapshot, later it will find out next time.
                 if (index == from) {
@@ -469,18 +636,6 @@ public final class RatisQuorum implements MetadataQuorum {
         return new LogRange(entries, index);
     }
 
-    /// The entry, or null if it was purged. A purge that happens meanwhile shows as an exception.
-    private static @Nullable LogEntryProto entry(RaftLog log, long index) throws IOException {
-        try {
-            return log.get(index);
-        } catch (RaftLogIOException e) {
-            if (index < log.getStartIndex()) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
     @Override
     public int termAt(long index) {
         RaftLog log = log();
@@ -493,6 +648,49 @@ public final class RatisQuorum implements MetadataQuorum {
     private @Nullable RaftLog log() {
         RaftServer.Division own = division;
         return own == null || serving == null ? null : own.getRaftLog();
+    }
+
+    /// Whether this controller leads or knows who does.
+    private boolean hasLeader() {
+        QuorumState state = state();
+        return state.leading()
+                || (state.leaderId() >= 0 && state.leaderId() != config.self().nodeId());
+    }
+
+    @Override
+    public boolean hasJoined() {
+        return !admission.isWaiting() && quorumWatch.hasHadLeader(hasLeader());
+    }
+
+    /// On the admission's thread.
+    private Admission.MemberState memberState() throws IOException {
+        GuardedServer current = serving;
+        try {
+            return memberState(current == null ? null : current.log());
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            LOG.debug("the metadata log is being closed", e);
+            return memberState(null);
+        }
+    }
+
+    private Admission.MemberState memberState(@Nullable OwnLog log) throws IOException {
+        QuorumState state = state();
+        return new Admission.MemberState(
+                selfId.toString(),
+                log == null ? applied.image().cluster().incarnation() : log.incarnation(),
+                log == null ? 0 : log.currentTerm(),
+                log == null ? LogPosition.EMPTY : GuardedServer.position(log.last()),
+                log == null ? LogPosition.EMPTY : GuardedServer.position(log.committed()),
+                log == null ? LogPosition.EMPTY : GuardedServer.position(log.lastApplied()),
+                !applied.image().isEmpty(),
+                hasLeader(),
+                state.leading(),
+                state.voters().size(),
+                state.voters().stream()
+                        .filter(voter -> voter.nodeId() != config.self().nodeId()
+                                && !voter.host().isEmpty())
+                        .map(voter -> new PeerAddress(voter.host(), voter.port()))
+                        .toList());
     }
 
     // ---- Becoming a voter, and ceasing to be one.
@@ -535,8 +733,8 @@ public final class RatisQuorum implements MetadataQuorum {
                 QuorumListener told = listener;
                 boolean ready = note.sender().equals(selfId.toString()) && told != null && !closing;
                 if (ready) {
-                    invited = true;
-                    invitedNanos = time.nanoseconds();
+                    expectLeader();
+                    admission.invited();
                 }
                 if (ready && server == null && told != null) {
                     LOG.info("getting ready to become a voter: {}", selfId);
@@ -570,6 +768,7 @@ public final class RatisQuorum implements MetadataQuorum {
             return;
         }
         boolean member = own.getRaftConf().getPeer(selfId) != null;
+        quorumWatch.votersAre(StoredVoters.mismatch(state().voters(), fixedVoters(config)));
         try {
             if (member && own.getRaftConf().getPreviousPeers().isEmpty() && !directory.isVoter()) {
                 LOG.info("this controller is a voter now: {}", selfId);
@@ -665,6 +864,14 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
+    public long leadingSinceMs() {
+        RaftServer.Division own = division;
+        return own == null || !own.getInfo().isLeader()
+                ? -1
+                : time.milliseconds() - own.getInfo().getRoleInfoProto().getRoleElapsedTimeMs();
+    }
+
+    @Override
     public OwnMetrics ownMetrics() {
         return RatisMetrics.all();
     }
@@ -757,6 +964,26 @@ public final class RatisQuorum implements MetadataQuorum {
                 && time.nanoseconds() - snapshotNanos >= TimeUnit.MILLISECONDS.toNanos(config.snapshotIntervalMs());
         if (bytesDue || timeDue) {
             snapshotNow(new CompletableFuture<>());
+        }
+    }
+
+    /// On the watching thread.
+    private void watch() {
+        long now = time.nanoseconds();
+        quorumWatch.observe(hasLeader(), admission.isWaiting(), state().voters(), now);
+        handOverWhatHangs();
+        GuardedServer current = serving;
+        RaftLog log = log();
+        if (current == null || log == null || !log.isOpened()) {
+            return;
+        }
+        if (state().leading()) {
+            current.guard().agreed();
+        }
+        try {
+            diskWatch.observe(log.getFlushIndex(), log.getNextIndex() - 1, now);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            LOG.debug("the metadata log is being closed", e);
         }
     }
 
@@ -870,14 +1097,14 @@ public final class RatisQuorum implements MetadataQuorum {
         /// Ratis lets the leader name its successor; here the successor does it in the name of the leader that is gone.
         @Override
         public void stand(LeaderWatch.Leader leader) {
-            RaftServer current = server;
+            GuardedServer current = serving;
             RaftLog log = log();
             @Nullable TermIndex last = log == null ? null : log.getLastEntryTermIndex();
             if (current == null || last == null) {
                 return;
             }
             try {
-                boolean standing = current.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                boolean standing = current.startElection(StartLeaderElectionRequestProto.newBuilder()
                                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                                         .setRequestorId(ByteString.copyFromUtf8(leader.key()))
                                         .setReplyId(ByteString.copyFromUtf8(self()))
@@ -945,8 +1172,10 @@ public final class RatisQuorum implements MetadataQuorum {
             return;
         }
         closing = true;
+        admission.close();
         serving = null;
         maintenance.shutdown();
+        awaitOpening();
         watching.execute(leaderWatch::close);
         watching.shutdown();
         requests.close();
@@ -965,6 +1194,17 @@ public final class RatisQuorum implements MetadataQuorum {
             }
         } catch (IOException e) {
             LOG.warn("the commit mark of the metadata log could not be stored", e);
+        }
+    }
+
+    /// A log that the maintenance thread is opening must be closed too.
+    private void awaitOpening() {
+        try {
+            if (opened && !whole && !maintenance.awaitTermination(OPENING_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the metadata log is still being opened while the quorum closes");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -11,13 +11,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// Hands what other voters say to the Ratis server of this process.
@@ -31,21 +26,21 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
     private static final int THREADS = 4;
     private static final int WAITING = 64;
 
-    private final Supplier<@Nullable RaftServer> server;
+    private final Supplier<@Nullable GuardedServer> server;
     private final Map<RaftMessage, RaftRequests> own;
-    private final Votes votes;
+    private final BiConsumer<RaftMessage, ByteBuffer> unserved;
     private final ExecutorService messages;
     private final ExecutorService entries;
     private final ExecutorService snapshots;
 
-    /// Told of an answer to a candidate before it leaves.
-    interface Votes {
-        void answering(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException;
-    }
-
     /// @param own kinds of messages that are not Ratis', with who handles them
-    RatisRequests(String name, Supplier<@Nullable RaftServer> server, Map<RaftMessage, RaftRequests> own, Votes votes) {
-        this.votes = votes;
+    /// @param unserved hears of messages that come while no server runs; must not block
+    RatisRequests(
+            String name,
+            Supplier<@Nullable GuardedServer> server,
+            Map<RaftMessage, RaftRequests> own,
+            BiConsumer<RaftMessage, ByteBuffer> unserved) {
+        this.unserved = unserved;
         this.server = server;
         this.own = own;
         this.messages = pool(name + "-messages", THREADS, WAITING);
@@ -70,8 +65,9 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         if (handler != null) {
             return handler.handle(kind, request);
         }
-        RaftServer current = server.get();
+        GuardedServer current = server.get();
         if (current == null) {
+            unserved.accept(kind, request);
             return refused("this controller is no voter");
         }
         var answer = new CompletableFuture<ByteBuffer>();
@@ -95,42 +91,15 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         return CompletableFuture.completedFuture(RaftBytes.error(new IOException(why)));
     }
 
-    private void answer(RaftServer server, RaftMessage kind, ByteBuffer request, CompletableFuture<ByteBuffer> answer) {
+    private void answer(
+            GuardedServer server, RaftMessage kind, ByteBuffer request, CompletableFuture<ByteBuffer> answer) {
         try {
-            ask(server, kind, request)
+            server.handle(kind, request)
                     .whenComplete(
                             (bytes, failure) -> answer.complete(failure == null ? bytes : RaftBytes.error(failure)));
         } catch (IOException | RuntimeException e) {
             answer.complete(RaftBytes.error(e));
         }
-    }
-
-    private ByteBuffer vote(RaftServer server, ByteBuffer bytes) throws IOException {
-        RequestVoteRequestProto request = RaftBytes.parse(RequestVoteRequestProto.parser(), bytes);
-        RequestVoteReplyProto answer = server.requestVote(request);
-        votes.answering(request, answer);
-        return RaftBytes.answer(answer);
-    }
-
-    private CompletableFuture<ByteBuffer> ask(RaftServer server, RaftMessage kind, ByteBuffer request)
-            throws IOException {
-        return switch (kind) {
-            case APPEND, HEARTBEAT ->
-                server.appendEntriesAsync(RaftBytes.parse(AppendEntriesRequestProto.parser(), request))
-                        .thenApply(RaftBytes::answer);
-            case VOTE -> now(vote(server, request));
-            case SNAPSHOT ->
-                now(RaftBytes.answer(
-                        server.installSnapshot(RaftBytes.parse(InstallSnapshotRequestProto.parser(), request))));
-            case START_ELECTION ->
-                now(RaftBytes.answer(server.startLeaderElection(
-                        RaftBytes.parse(StartLeaderElectionRequestProto.parser(), request))));
-            case WATCH, LEADER_GONE, PREPARE_TO_JOIN -> throw new IOException(kind + " is not handled here");
-        };
-    }
-
-    private static CompletableFuture<ByteBuffer> now(ByteBuffer answer) {
-        return CompletableFuture.completedFuture(answer);
     }
 
     @Override

@@ -167,10 +167,11 @@ final class TransportLogAppender extends LogAppenderBase {
         Timestamp sent = Timestamp.currentTime();
         long sentMs = time.milliseconds();
         long end = getRaftLog().getNextIndex();
+        long confirmed = getFollower().getMatchIndex();
         getFollower().updateLastRpcSendTime(heartbeat);
         rpc.append(request)
                 .whenComplete((reply, failure) -> answered(() -> {
-                    appended(request, heartbeat, sent, reply, failure);
+                    appended(request, heartbeat, confirmed, sent, reply, failure);
                     if (reply != null) {
                         heardOf(end, sentMs);
                     }
@@ -191,9 +192,11 @@ final class TransportLogAppender extends LogAppenderBase {
         notifyLogAppender();
     }
 
+    /// @param confirmed the last index that the follower had confirmed when the request was sent
     private void appended(
             AppendEntriesRequestProto request,
             boolean heartbeat,
+            long confirmed,
             Timestamp sent,
             @Nullable AppendEntriesReplyProto reply,
             @Nullable Throwable failure) {
@@ -211,11 +214,19 @@ final class TransportLogAppender extends LogAppenderBase {
         getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
         long before = request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
         switch (reply.getResult()) {
-            case SUCCESS -> matches(heartbeat ? before + 1 : reply.getNextIndex());
+            case SUCCESS -> {
+                // A heartbeat's response says nothing about the disk.
+                if (!heartbeat) {
+                    matches(reply.getNextIndex());
+                }
+            }
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
             case INCONSISTENCY -> {
                 // With entries on their way, their own answer says it better.
                 if (!workOpen) {
+                    if (before <= confirmed && reply.getNextIndex() <= before) {
+                        forgetMatch(confirmed);
+                    }
                     // Ratis takes a heartbeat for a message without a position and goes on with the follower's last
                     // known match, which a follower that lost its log refuses for ever. With the position that the
                     // heartbeat had, the follower's word counts (RATIS-2523).
@@ -225,6 +236,16 @@ final class TransportLogAppender extends LogAppenderBase {
             case UNRECOGNIZED -> LOG.warn("{} answered an append in a way this release does not know", getFollowerId());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
+    }
+
+    /// What a follower confirmed before it lost its log must not count towards a majority.
+    private void forgetMatch(long confirmed) {
+        LOG.warn(
+                "{} no longer has entries that it confirmed, up to {}: its disk was replaced or restored from a copy",
+                getFollowerId(),
+                confirmed);
+        // The only way in which Ratis lowers a match index.
+        getFollower().setSnapshotIndex(-1);
     }
 
     /// The follower has what the leader has below this index.

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.jspecify.annotations.Nullable;
 
 /// Sends what one Ratis server has to say to others. What others say to it comes in through [RatisRequests].
 final class TransportRpc implements RaftServerRpc {
@@ -41,6 +43,7 @@ final class TransportRpc implements RaftServerRpc {
     private final RaftTransport transport;
     private final PeerAddresses addresses;
     private final Set<TransportLogAppender> appenders = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable GuardedServer guarded;
 
     TransportRpc(RpcType rpcType, RaftTransport transport, PeerAddresses addresses) {
         this.rpcType = rpcType;
@@ -48,12 +51,25 @@ final class TransportRpc implements RaftServerRpc {
         this.addresses = addresses;
     }
 
+    /// Must be called before the server starts.
+    void guardedBy(GuardedServer server) {
+        guarded = server;
+    }
+
+    private GuardedServer guarded() {
+        return Objects.requireNonNull(guarded, "the server has not been built");
+    }
+
     // ---- For Ratis' own threads, which may wait.
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         return await(send(
-                request.getServerRequest(), RaftMessage.VOTE, request, RequestVoteReplyProto.parser(), TIMEOUT_MS));
+                request.getServerRequest(),
+                RaftMessage.VOTE,
+                () -> guarded().stamped(request),
+                RequestVoteReplyProto.parser(),
+                TIMEOUT_MS));
     }
 
     @Override
@@ -62,7 +78,7 @@ final class TransportRpc implements RaftServerRpc {
         return await(send(
                 request.getServerRequest(),
                 RaftMessage.START_ELECTION,
-                request,
+                () -> request,
                 StartLeaderElectionReplyProto.parser(),
                 TIMEOUT_MS));
     }
@@ -96,7 +112,7 @@ final class TransportRpc implements RaftServerRpc {
         return send(
                 request.getServerRequest(),
                 request.getEntriesCount() == 0 ? RaftMessage.HEARTBEAT : RaftMessage.APPEND,
-                request,
+                () -> guarded().stamped(request),
                 AppendEntriesReplyProto.parser(),
                 TIMEOUT_MS);
     }
@@ -105,20 +121,25 @@ final class TransportRpc implements RaftServerRpc {
         return send(
                 request.getServerRequest(),
                 RaftMessage.SNAPSHOT,
-                request,
+                () -> guarded().stamped(request),
                 InstallSnapshotReplyProto.parser(),
                 SNAPSHOT_TIMEOUT_MS);
     }
 
+    private interface Request {
+        MessageLite build() throws IOException;
+    }
+
     private <R> CompletableFuture<R> send(
-            RaftRpcRequestProto header, RaftMessage kind, MessageLite request, Parser<R> parser, long timeoutMs) {
+            RaftRpcRequestProto header, RaftMessage kind, Request request, Parser<R> parser, long timeoutMs) {
         ByteString to = header.getReplyId();
         try {
             PeerAddresses.Address address = addresses.of(to.toStringUtf8());
             return transport
-                    .send(address.host(), address.port(), kind, RaftBytes.request(request), timeoutMs)
+                    .send(address.host(), address.port(), kind, RaftBytes.request(request.build()), timeoutMs)
                     .thenCompose(answer -> parsed(parser, answer));
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+            // Ratis throws the latter two at whoever reads a log that is being closed.
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -18,9 +18,11 @@ public enum RaftMessage {
     /// A follower whose leader's process is gone asks the others whether they see the same.
     LEADER_GONE(7),
     /// The leader asks a controller to get ready to become a voter.
-    PREPARE_TO_JOIN(8);
+    PREPARE_TO_JOIN(8),
+    /// A controller describes itself and asks another to do the same. Older releases respond with INVALID_REQUEST.
+    STATUS(9);
 
-    private static final RaftMessage[] BY_CODE = new RaftMessage[9];
+    private static final RaftMessage[] BY_CODE = new RaftMessage[10];
 
     static {
         for (RaftMessage message : values()) {

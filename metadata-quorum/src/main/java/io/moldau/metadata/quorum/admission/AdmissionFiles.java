@@ -1,0 +1,84 @@
+package io.moldau.metadata.quorum.admission;
+
+import io.moldau.common.disk.DurableDirectories;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+
+/// What the directory of the metadata log says about a controller's right to vote. Two empty files hold what the log
+/// cannot; a voter in good standing has neither, like one of a release that does not know them.
+///
+///     recovering.mark   the log is being refilled after a loss: its entries give no right to vote
+///     founder.mark      this controller founded the cluster: it votes although its log may still be empty
+public final class AdmissionFiles {
+
+    private static final String RECOVERING = "recovering.mark";
+    private static final String FOUNDER = "founder.mark";
+    /// raft/GROUP/current/FILE
+    private static final int LOG_DEPTH = 3;
+
+    private final Path directory;
+
+    public AdmissionFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Whether the directory has ever held an entry. A log that is damaged counts: it is refused when it is opened.
+    public boolean hasLog() throws IOException {
+        if (Files.exists(directory.resolve("commit.mark")) || Files.exists(directory.resolve("voters.mark"))) {
+            return true;
+        }
+        Path raft = directory.resolve("raft");
+        if (!Files.isDirectory(raft)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.walk(raft, LOG_DEPTH)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .anyMatch(name -> name.startsWith("log_") || name.startsWith("snapshot."));
+        }
+    }
+
+    /// Whether its log is a partial copy.
+    public boolean isRecovering() {
+        return Files.exists(directory.resolve(RECOVERING)) && !isFounder();
+    }
+
+    boolean isFounder() {
+        return Files.exists(directory.resolve(FOUNDER));
+    }
+
+    void markRecovering() throws IOException {
+        create(RECOVERING);
+    }
+
+    void markFounder() throws IOException {
+        create(FOUNDER);
+    }
+
+    /// From now on the log speaks for itself.
+    void clear() throws IOException {
+        for (String name : new String[] {RECOVERING, FOUNDER}) {
+            if (Files.deleteIfExists(directory.resolve(name))) {
+                sync();
+            }
+        }
+    }
+
+    private void create(String name) throws IOException {
+        DurableDirectories.create(directory);
+        try (var file =
+                FileChannel.open(directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+        sync();
+    }
+
+    private void sync() throws IOException {
+        try (var folder = FileChannel.open(directory, StandardOpenOption.READ)) {
+            folder.force(true);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.admission.LogPosition;
+import io.moldau.metadata.quorum.transport.RaftMessage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// A started Ratis server behind the checks that Ratis lacks: every message between it and other voters passes here.
+///
+/// Thread-safe. Its methods may wait for the disk, so no network thread calls them.
+final class GuardedServer {
+
+    private final RaftServer server;
+    private final OwnLog log;
+    private final LogGuard guard;
+    private final Admission admission;
+    private final RaftNames names;
+    private final VoteSealing votes;
+    private final LogWrites writes = new LogWrites();
+
+    GuardedServer(
+            RaftServer server, OwnLog log, LogGuard guard, Admission admission, RaftNames names, VoteSealing votes) {
+        this.server = server;
+        this.log = log;
+        this.guard = guard;
+        this.admission = admission;
+        this.names = names;
+        this.votes = votes;
+    }
+
+    OwnLog log() {
+        return log;
+    }
+
+    LogGuard guard() {
+        return guard;
+    }
+
+    // ---- What this voter sends.
+
+    /// @throws IOException if this voter may not stand for election
+    RequestVoteRequestProto stamped(RequestVoteRequestProto request) throws IOException {
+        checkMayStand();
+        return request.toBuilder()
+                .setUnknownFields(RaftStamp.of(log.incarnation(), null))
+                .build();
+    }
+
+    AppendEntriesRequestProto stamped(AppendEntriesRequestProto request) throws IOException {
+        Integer fingerprint = request.hasPreviousLog()
+                ? log.fingerprint(request.getPreviousLog().getIndex())
+                : null;
+        return request.toBuilder()
+                .setUnknownFields(RaftStamp.of(log.incarnation(), fingerprint))
+                .build();
+    }
+
+    InstallSnapshotRequestProto stamped(InstallSnapshotRequestProto request) throws IOException {
+        return request.toBuilder()
+                .setUnknownFields(RaftStamp.of(log.incarnation(), null))
+                .build();
+    }
+
+    // ---- What others send.
+
+    CompletableFuture<ByteBuffer> handle(RaftMessage kind, ByteBuffer request) throws IOException {
+        return switch (kind) {
+            case APPEND, HEARTBEAT ->
+                append(RaftBytes.parse(AppendEntriesRequestProto.parser(), request))
+                        .thenApply(RaftBytes::answer);
+            case SNAPSHOT ->
+                snapshot(RaftBytes.parse(InstallSnapshotRequestProto.parser(), request))
+                        .thenApply(RaftBytes::answer);
+            case VOTE ->
+                CompletableFuture.completedFuture(
+                        RaftBytes.answer(vote(RaftBytes.parse(RequestVoteRequestProto.parser(), request))));
+            case START_ELECTION ->
+                CompletableFuture.completedFuture(RaftBytes.answer(
+                        startElection(RaftBytes.parse(StartLeaderElectionRequestProto.parser(), request))));
+            case WATCH, LEADER_GONE, PREPARE_TO_JOIN, STATUS -> throw new IOException(kind + " is not handled here");
+        };
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        checkAddressee(request.getServerRequest());
+        checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
+        if (request.getEntriesCount() > 0) {
+            return writes.write(request.getEntries(0).getIndex(), () -> checkedAppend(request));
+        }
+        if (request.hasPreviousLog()) {
+            writes.awaitDurable(request.getPreviousLog().getIndex());
+            return checkedAppend(request);
+        }
+        // Ratis would commit entry 0 without having compared it with the leader's.
+        guard.check(request);
+        return server.appendEntriesAsync(request.toBuilder().setLeaderCommit(-1).build());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> checkedAppend(AppendEntriesRequestProto request)
+            throws IOException {
+        guard.check(request);
+        admission.heardFromLeader(request.getLeaderTerm(), request.getLeaderCommit());
+        return server.appendEntriesAsync(request).thenCompose(this::ifDurable);
+    }
+
+    /// After a write has failed its entries are still in memory, where Ratis finds them for the leader's repeat.
+    private CompletableFuture<AppendEntriesReplyProto> ifDurable(AppendEntriesReplyProto reply) {
+        return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                        && reply.getMatchIndex() > log.flushed()
+                ? CompletableFuture.failedFuture(new IOException("entry " + reply.getMatchIndex() + " is not fsynced"))
+                : CompletableFuture.completedFuture(reply);
+    }
+
+    /// Takes its turn among the writes, as Ratis drops those that are queued when it installs a snapshot.
+    private CompletableFuture<InstallSnapshotReplyProto> snapshot(InstallSnapshotRequestProto request)
+            throws IOException {
+        checkAddressee(request.getServerRequest());
+        checkLeader(request.getLeaderTerm(), RaftStamp.incarnation(request));
+        return writes.write(request.getSnapshotChunk().getTermIndex().getIndex(), () -> {
+            guard.check(request);
+            InstallSnapshotReplyProto reply = server.installSnapshot(request);
+            if (request.getSnapshotChunk().getDone()) {
+                names.syncSnapshots();
+            }
+            return CompletableFuture.completedFuture(reply);
+        });
+    }
+
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        checkAddressee(request.getServerRequest());
+        guard.check(request);
+        if (!admission.mayVoteFor(position(request.getCandidateLastEntry()))) {
+            throw new IOException("this voter is recovering, or knows of committed entries that the candidate lacks");
+        }
+        RequestVoteReplyProto reply = server.requestVote(request);
+        votes.answering(request, reply);
+        // A candidate ignores the vote of an empty log (RATIS-1995). That would also hit a founder that has no entry
+        // yet and a voter that an operator resumed; the admission has already decided whose vote counts.
+        return reply.toBuilder().clearLastEntry().build();
+    }
+
+    StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
+        checkAddressee(request.getServerRequest());
+        checkMayStand();
+        return server.startLeaderElection(request);
+    }
+
+    private void checkMayStand() throws IOException {
+        if (!admission.mayVoteFor(position(log.last()))) {
+            throw new IOException("this voter is recovering, or lacks committed entries");
+        }
+    }
+
+    private void checkLeader(long term, @Nullable Uuid incarnation) throws IOException {
+        if (!admission.mayFollow(term, incarnation)) {
+            throw new IOException("this voter lost its log, and has not heard from enough others to trust a leader");
+        }
+    }
+
+    /// Ratis does not check this. After addresses have changed, one voter would be counted as two.
+    private void checkAddressee(RaftRpcRequestProto header) throws IOException {
+        String addressee = header.getReplyId().toStringUtf8();
+        if (!addressee.equals(server.getId().toString())) {
+            throw new IOException("this is controller " + server.getId() + ", not " + addressee);
+        }
+    }
+
+    /// Ratis sends term 0 and index 0 for an empty log.
+    private static LogPosition position(TermIndexProto entry) {
+        return entry.getTerm() == 0 ? LogPosition.EMPTY : new LogPosition(entry.getTerm(), entry.getIndex());
+    }
+
+    static LogPosition position(TermIndex entry) {
+        return position(entry.toProto());
+    }
+}

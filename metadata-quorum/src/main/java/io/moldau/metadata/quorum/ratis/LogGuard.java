@@ -1,0 +1,149 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses Raft messages that would overwrite committed entries of this voter.
+///
+/// Raft assumes that no voter ever forgets. After disks were replaced or restored that does not hold, and a leader may
+/// come with another history. Ratis would truncate the log for it, or take equal terms and indexes for equal entries.
+///
+/// One for each Ratis server. Thread-safe.
+final class LogGuard {
+
+    private static final String SUBJECT = "metadata quorum";
+
+    private final OwnLog log;
+    private final TruncatedEntries truncated;
+    private final Hazards hazards;
+    private final Path directory;
+    /// The term of a leader whose log contradicts this one; not each of its messages shows that.
+    private volatile long divergedTerm = -1;
+
+    LogGuard(OwnLog log, Hazards hazards, Path directory) {
+        this.log = log;
+        this.truncated = new TruncatedEntries(directory);
+        this.hazards = hazards;
+        this.directory = directory;
+    }
+
+    void check(RequestVoteRequestProto request) throws IOException {
+        if (isForeign(RaftStamp.incarnation(request))) {
+            throw new IOException("the candidate's log is not of incarnation " + log.committedIncarnation());
+        }
+    }
+
+    void check(InstallSnapshotRequestProto request) throws IOException {
+        checkIncarnation(request.getServerRequest(), RaftStamp.incarnation(request));
+        if (request.getLeaderTerm() < log.currentTerm()) {
+            return;
+        }
+        TermIndex snapshot = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+        TermIndex committed = log.committed();
+        if (request.getLeaderTerm() == divergedTerm
+                || contradictsCommitted(snapshot.getTerm(), snapshot.getIndex())
+                || (snapshot.getIndex() > committed.getIndex() && snapshot.getTerm() < committed.getTerm())) {
+            throw diverged(request.getServerRequest(), request.getLeaderTerm());
+        }
+    }
+
+    /// Also keeps a copy of the entries that Ratis is about to truncate for this request.
+    void check(AppendEntriesRequestProto request) throws IOException {
+        checkIncarnation(request.getServerRequest(), RaftStamp.incarnation(request));
+        if (request.getLeaderTerm() < log.currentTerm()) {
+            // A deposed leader may differ in anything. Ratis responds with the newer term.
+            return;
+        }
+        LogEntryProto conflict = firstConflict(request);
+        if (request.getLeaderTerm() == divergedTerm
+                || (request.hasPreviousLog() && contradictsPrevious(request))
+                || (conflict != null && conflict.getIndex() <= log.committed().getIndex())) {
+            throw diverged(request.getServerRequest(), request.getLeaderTerm());
+        }
+        if (conflict != null) {
+            truncated.keep(log, conflict.getIndex(), request.getLeaderTerm());
+        }
+        if (request.hasPreviousLog()
+                && log.termAt(request.getPreviousLog().getIndex())
+                        == request.getPreviousLog().getTerm()) {
+            agreed();
+        }
+    }
+
+    /// This log is the leader's, or agrees with it.
+    void agreed() {
+        hazards.clear(Hazard.FOREIGN_METADATA, SUBJECT);
+        hazards.clear(Hazard.STALE_METADATA, SUBJECT);
+    }
+
+    private @Nullable LogEntryProto firstConflict(AppendEntriesRequestProto request) {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            long term = log.termAt(entry.getIndex());
+            if (term >= 0 && term != entry.getTerm()) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    private boolean contradictsPrevious(AppendEntriesRequestProto request) throws IOException {
+        TermIndex previous = TermIndex.valueOf(request.getPreviousLog());
+        if (log.termAt(previous.getIndex()) != previous.getTerm()) {
+            return contradictsCommitted(previous.getTerm(), previous.getIndex());
+        }
+        // Voters that were restored from copies can use a term a second time.
+        Integer theirs = RaftStamp.fingerprint(request);
+        Integer ours = theirs == null ? null : log.fingerprint(previous.getIndex());
+        return ours != null && !ours.equals(theirs);
+    }
+
+    private boolean contradictsCommitted(long term, long index) {
+        long own = log.termAt(index);
+        return own >= 0 && own != term && index <= log.committed().getIndex();
+    }
+
+    /// @param theirs null if the sender's release does not say
+    private boolean isForeign(@Nullable Uuid theirs) throws IOException {
+        Uuid ours = log.committedIncarnation();
+        return theirs != null && !ours.equals(Uuid.ZERO) && !ours.equals(theirs);
+    }
+
+    private void checkIncarnation(RaftRpcRequestProto header, @Nullable Uuid theirs) throws IOException {
+        if (!isForeign(theirs)) {
+            return;
+        }
+        String cause = "Controller " + header.getRequestorId().toStringUtf8()
+                + " leads another incarnation of the cluster (" + theirs + ") than the one in " + directory + " ("
+                + log.committedIncarnation() + ").";
+        // Without any it is a leader that was deposed while the cluster was founded, or one that soon has another.
+        if (!Uuid.ZERO.equals(theirs)) {
+            hazards.raise(Hazard.FOREIGN_METADATA, SUBJECT, cause + remedy());
+        }
+        throw new IOException(cause);
+    }
+
+    private IOException diverged(RaftRpcRequestProto header, long leaderTerm) {
+        divergedTerm = leaderTerm;
+        String cause = "Controller " + header.getRequestorId().toStringUtf8()
+                + " leads without metadata changes that are committed in " + directory
+                + ": controllers were restored from older copies.";
+        hazards.raise(Hazard.STALE_METADATA, SUBJECT, cause + remedy());
+        return new IOException(cause);
+    }
+
+    private String remedy() {
+        return " This controller keeps its log and follows nobody. Do not delete " + directory
+                + ": it may be the only copy. To continue with it, stop the other controllers, move their metadata"
+                + " directories aside, start them, and run 'moldau quorum resume' on them.";
+    }
+}

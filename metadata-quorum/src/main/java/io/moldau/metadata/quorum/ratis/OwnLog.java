@@ -1,0 +1,127 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.quorum.AppliedMetadata;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import java.io.IOException;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/// What this voter's open log says about its history. Thread-safe; may read the disk.
+final class OwnLog {
+
+    /// Epoch, controller and time of creation come first in a batch.
+    private static final int FINGERPRINT_BYTES = 64;
+
+    private final RaftServer.Division division;
+    private final AppliedMetadata applied;
+    private final TermIndex markedAtStart;
+
+    /// @param mark the commit mark at the start: Ratis itself knows of no commit until it hears from a leader
+    OwnLog(RaftServer.Division division, AppliedMetadata applied, CommitMark.@Nullable Mark mark) {
+        this.division = division;
+        this.applied = applied;
+        this.markedAtStart = mark == null ? TermIndex.INITIAL_VALUE : TermIndex.valueOf(mark.term(), mark.index());
+    }
+
+    long currentTerm() {
+        return division.getInfo().getCurrentTerm();
+    }
+
+    /// The last entry that Ratis has applied since the start.
+    TermIndex lastApplied() {
+        @Nullable TermIndex last = division.getStateMachine().getLastAppliedTermIndex();
+        return last == null ? TermIndex.INITIAL_VALUE : last;
+    }
+
+    /// The index of the last entry that is fsynced.
+    long flushed() {
+        return division.getRaftLog().getFlushIndex();
+    }
+
+    /// The last entry that is known to be committed.
+    TermIndex committed() {
+        TermIndex last = lastApplied();
+        return last.getIndex() >= markedAtStart.getIndex() ? last : markedAtStart;
+    }
+
+    /// The last entry, which may be in a snapshot.
+    TermIndex last() {
+        @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        TermIndex committed = committed();
+        return last == null || last.getIndex() < committed.getIndex() ? committed : last;
+    }
+
+    /// -1 if the log does not hold that entry.
+    long termAt(long index) {
+        @Nullable TermIndex entry = index < 0 ? null : division.getRaftLog().getTermIndex(index);
+        return entry == null ? -1 : entry.getTerm();
+    }
+
+    /// The entry, or null if the log does not hold it.
+    @Nullable
+    LogEntryProto entry(long index) throws IOException {
+        return entry(division.getRaftLog(), index);
+    }
+
+    /// The entry, or null if it was purged. A purge that happens meanwhile shows as an exception.
+    static @Nullable LogEntryProto entry(RaftLog log, long index) throws IOException {
+        try {
+            return log.get(index);
+        } catch (RaftLogIOException e) {
+            if (index < log.getStartIndex()) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /// Distinguishes batches of the same term and index; null if there is no batch at that index.
+    @Nullable
+    Integer fingerprint(long index) throws IOException {
+        LogEntryProto entry = index < 0 ? null : entry(index);
+        if (entry == null || !entry.hasStateMachineLogEntry()) {
+            return null;
+        }
+        ByteString data = entry.getStateMachineLogEntry().getLogData();
+        var crc = new CRC32C();
+        crc.update(data.substring(0, Math.min(FINGERPRINT_BYTES, data.size())).toByteArray());
+        return (int) crc.getValue() ^ data.size();
+    }
+
+    /// The incarnation in this log, committed or not; zero if there is none.
+    Uuid incarnation() throws IOException {
+        return incarnationUpTo(Long.MAX_VALUE);
+    }
+
+    /// The incarnation that this voter can never leave; zero if there is none.
+    Uuid committedIncarnation() throws IOException {
+        return incarnationUpTo(committed().getIndex());
+    }
+
+    private Uuid incarnationUpTo(long lastIndex) throws IOException {
+        Uuid known = applied.image().cluster().incarnation();
+        if (!known.equals(Uuid.ZERO)) {
+            return known;
+        }
+        // Without a snapshot the log is whole, and its first batch founded the cluster.
+        LogEntryProto entry;
+        for (long index = 0; index <= lastIndex && (entry = entry(index)) != null; index++) {
+            if (entry.hasStateMachineLogEntry()) {
+                return EntryFormat.decode(entry.getStateMachineLogEntry().getLogData()).getRecordsList().stream()
+                        .filter(MetadataRecord::hasCluster)
+                        .map(record -> MetadataRecords.uuid(record.getCluster().getIncarnation()))
+                        .findFirst()
+                        .orElse(Uuid.ZERO);
+            }
+        }
+        return Uuid.ZERO;
+    }
+}

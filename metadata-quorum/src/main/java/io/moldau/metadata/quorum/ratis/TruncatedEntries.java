@@ -1,0 +1,63 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.disk.DurableDirectories;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies of the batches that a leader replaced in this voter's log, as length-delimited entries of Ratis.
+///
+/// Raft replaces only entries that were never committed. But a voter learns of a commit a moment after it happens,
+/// and if other voters were restored from old copies since, such an entry can be the last copy of an acknowledged
+/// change.
+final class TruncatedEntries {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TruncatedEntries.class);
+
+    static final String FOLDER = "truncated";
+    private static final int KEPT_FILES = 20;
+
+    private final Path folder;
+
+    TruncatedEntries(Path directory) {
+        this.folder = directory.resolve(FOLDER);
+    }
+
+    /// Durable on return.
+    void keep(OwnLog log, long fromIndex, long leaderTerm) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        int batches = 0;
+        LogEntryProto entry;
+        for (long index = fromIndex; (entry = log.entry(index)) != null; index++) {
+            if (entry.hasStateMachineLogEntry()) {
+                entry.writeDelimitedTo(bytes);
+                batches++;
+            }
+        }
+        if (batches == 0) {
+            return;
+        }
+        DurableDirectories.create(folder);
+        Path file = folder.resolve(String.format(Locale.ROOT, "term-%010d-offset-%d", leaderTerm, fromIndex));
+        DurableFiles.replace(file, ByteBuffer.wrap(bytes.toByteArray()));
+        LOG.warn(
+                "a new leader replaces metadata that is not known to be committed: offset={} batches={} copy={}",
+                fromIndex,
+                batches,
+                file);
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path old :
+                    files.sorted(Comparator.reverseOrder()).skip(KEPT_FILES).toList()) {
+                Files.delete(old);
+            }
+        }
+    }
+}

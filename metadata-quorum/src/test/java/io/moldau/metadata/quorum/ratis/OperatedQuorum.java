@@ -1,0 +1,359 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.SystemTime;
+import io.moldau.common.time.Time;
+import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.op.Bootstrap;
+import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.quorum.QuorumListener;
+import io.moldau.metadata.quorum.QuorumMetrics;
+import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.Admission;
+import io.moldau.metadata.quorum.admission.AdmissionSettings;
+import io.moldau.metadata.quorum.admission.PeerAddress;
+import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
+import io.moldau.metadata.quorum.transport.RaftMessage;
+import io.moldau.metadata.quorum.transport.RaftTransport;
+import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.MetadataBatch;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.FileUtils;
+
+/// Three fixed voters on real Ratis and real directories in this JVM, and what an operator can do to them. For the
+/// thread of a test.
+final class OperatedQuorum implements AutoCloseable {
+
+    static final List<Integer> IDS = List.of(1, 2, 3);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /// Several elections, and several repeats of entries.
+    static final Duration A_WHILE = Duration.ofMillis(1500);
+
+    private static final Time TIME = new SystemTime();
+    private static final Uuid CLUSTER = new Uuid(31, 32);
+    private static final int ELECTION_TIMEOUT_MS = 250;
+    private static final long APPEND_TIMEOUT_MS = 400;
+
+    /// One run of one controller.
+    static final class Member implements QuorumListener {
+        final int id;
+        final RatisQuorum quorum;
+        final Hazards hazards;
+        private volatile int readyIn = -1;
+
+        private Member(int id, RatisQuorum quorum, Hazards hazards) {
+            this.id = id;
+            this.quorum = quorum;
+            this.hazards = hazards;
+        }
+
+        @Override
+        public void onLeaderReady(int epoch) {
+            readyIn = epoch;
+        }
+
+        @Override
+        public void onLeadershipLost() {}
+
+        @Override
+        public void onLeaderChanged(int leaderId) {}
+
+        boolean leads() {
+            var state = quorum.state();
+            return state.leading() && state.epoch() == readyIn;
+        }
+
+        /// As `/ready` says.
+        boolean isReady() {
+            return quorum.hasJoined() && !hazards.blocksReadiness();
+        }
+
+        boolean reports(Hazard kind) {
+            return hazards.count(kind) > 0;
+        }
+
+        boolean has(String key) {
+            return quorum.applied()
+                    .image()
+                    .configs()
+                    .overrides(ConfigResource.brokerDefault())
+                    .containsKey(key);
+        }
+
+        RaftLog log() throws IOException {
+            return quorum.server()
+                    .getDivision(quorum.server().getGroupIds().iterator().next())
+                    .getRaftLog();
+        }
+    }
+
+    final FaultHandler.Recording faults = new FaultHandler.Recording();
+    private final Path root;
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
+    private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+
+    OperatedQuorum(Path root) {
+        this.root = root;
+        IDS.forEach(id -> ports.put(InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
+    }
+
+    /// Starts all, and returns when each has the first metadata.
+    OperatedQuorum founded() throws Exception {
+        start(IDS);
+        write("founded");
+        awaitEverywhere("founded");
+        return this;
+    }
+
+    // ---- Processes.
+
+    void start(Collection<Integer> ids) throws IOException {
+        for (int id : ids) {
+            if (!members.containsKey(id)) {
+                start(id, IDS);
+            }
+        }
+    }
+
+    /// @param listed the ids in its `controller.quorum.voters`
+    void start(int id, List<Integer> listed) throws IOException {
+        List<Voter> voters = listed.stream().map(this::voter).toList();
+        Voter self = voter(id);
+        QuorumDirectory opened = QuorumDirectory.open(directory(id), id, CLUSTER, random);
+        var hazards = new Hazards();
+        RaftTransport transport = transport(id);
+        Admission admission = Admission.start(
+                new AdmissionSettings(
+                        id, directory(id), new PeerAddress(self.host(), self.port()), voters, List.of(), true, 0, ""),
+                transport,
+                TIME,
+                hazards,
+                faults);
+        var config = new RatisQuorumConfig(
+                opened.raftDirectory(),
+                CLUSTER,
+                self,
+                voters,
+                ELECTION_TIMEOUT_MS,
+                2 * ELECTION_TIMEOUT_MS,
+                20 << 20,
+                3_600_000,
+                Map.of("raft.server.log.preallocated.size", "16KB"));
+        var member = new Member(
+                id,
+                new RatisQuorum(config, opened, transport, TIME, QuorumMetrics.NONE, faults, admission, hazards),
+                hazards);
+        network.attach(id, member.quorum.requests());
+        member.quorum.start(member);
+        members.put(id, member);
+    }
+
+    void stop(Collection<Integer> ids) {
+        ids.forEach(network::detach);
+        for (int id : ids) {
+            Member member = members.remove(id);
+            if (member != null) {
+                member.quorum.close();
+            }
+        }
+    }
+
+    Member member(int id) {
+        return Objects.requireNonNull(members.get(id), "not running");
+    }
+
+    List<Member> running() {
+        return List.copyOf(members.values());
+    }
+
+    // ---- Addresses.
+
+    /// These voters listen elsewhere from now on. The others learn it from their settings, at their next start.
+    void move(Collection<Integer> ids) {
+        ids.forEach(id -> ports.merge(InMemoryRaftNetwork.host(id), 1, Integer::sum));
+    }
+
+    private Voter voter(int id) {
+        String host = InMemoryRaftNetwork.host(id);
+        return new Voter(id, Uuid.ZERO, host, ports.getOrDefault(host, InMemoryRaftNetwork.port()));
+    }
+
+    /// Minds ports, and repeats entries sooner than a real one.
+    private RaftTransport transport(int id) {
+        RaftTransport memory = network.from(id);
+        return new RaftTransport() {
+            @Override
+            public CompletableFuture<ByteBuffer> send(
+                    String host, int port, RaftMessage kind, ByteBuffer request, long timeoutMs) {
+                return Objects.equals(ports.get(host), port)
+                        ? memory.send(
+                                host, port, kind, request, kind == RaftMessage.APPEND ? APPEND_TIMEOUT_MS : timeoutMs)
+                        : CompletableFuture.failedFuture(new ConnectException("nobody listens at port " + port));
+            }
+
+            @Override
+            public void reset(String host, int port) {
+                memory.reset(host, port);
+            }
+
+            @Override
+            public CompletableFuture<Boolean> listens(String host, int port, long timeoutMs) {
+                return memory.listens(host, port, timeoutMs);
+            }
+        };
+    }
+
+    // ---- Disks, of voters that are stopped.
+
+    Path directory(int id) {
+        return root.resolve("n" + id);
+    }
+
+    void wipe(Collection<Integer> ids) throws IOException {
+        for (int id : ids) {
+            FileUtils.deleteFully(directory(id));
+        }
+    }
+
+    void backUp(int id) throws IOException {
+        copy(directory(id), root.resolve("backup" + id));
+    }
+
+    void restore(int id) throws IOException {
+        copy(root.resolve("backup" + id), directory(id));
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        FileUtils.deleteFully(to);
+        if (Files.exists(from)) {
+            try (Stream<Path> files = Files.walk(from)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, to.resolve(from.relativize(file)));
+                }
+            }
+        }
+    }
+
+    /// Whether any file below this folder has the key. The voter may be running.
+    static boolean holds(Path folder, String key) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(key)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoSuchFileException | UncheckedIOException e) {
+            // A file was renamed meanwhile, or there is no such folder.
+            return Files.exists(folder) && holds(folder, key);
+        }
+    }
+
+    // ---- Writing.
+
+    Optional<Member> leader() {
+        return members.values().stream().filter(Member::leads).findFirst();
+    }
+
+    Member awaitLeader() throws InterruptedException {
+        Optional<Member> leader;
+        while ((leader = leader()).isEmpty()) {
+            await("a leader", () -> leader().isPresent());
+        }
+        return leader.get();
+    }
+
+    /// Until it is acknowledged.
+    void write(String key) throws InterruptedException {
+        while (!tryWrite(awaitLeader(), key, PATIENCE)) {
+            Thread.onSpinWait();
+        }
+    }
+
+    /// @return whether it was acknowledged in time
+    boolean tryWrite(Member leader, String key, Duration timeout) throws InterruptedException {
+        var batch = MetadataBatch.newBuilder()
+                .setEpoch(leader.readyIn)
+                .setControllerId(leader.id)
+                .setCreatedMs(TIME.milliseconds());
+        if (leader.quorum.applied().image().isEmpty()) {
+            batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, random));
+        }
+        MetadataRecord record = MetadataRecords.of(ConfigRecord.newBuilder()
+                .setResourceType(ConfigResource.Type.BROKER.code())
+                .setName(key)
+                .setValue("value")
+                .build());
+        try {
+            leader.quorum.append(batch.addRecords(record).build()).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+    }
+
+    void awaitEverywhere(String key) throws InterruptedException {
+        await(key + " on all that run", () -> running().stream().allMatch(one -> one.has(key) && one.isReady()));
+    }
+
+    void await(String what, BooleanSupplier condition) throws InterruptedException {
+        if (!within(PATIENCE, condition)) {
+            throw new AssertionError("Waited in vain for " + what + ": " + this);
+        }
+    }
+
+    static boolean within(Duration time, BooleanSupplier condition) throws InterruptedException {
+        long deadline = TIME.nanoseconds() + time.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (TIME.nanoseconds() - deadline > 0) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(5);
+        }
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return running().stream()
+                        .map(one -> one.id + ": " + one.quorum.describe() + " " + one.hazards.all())
+                        .toList()
+                + " " + faults.faults();
+    }
+
+    @Override
+    public void close() {
+        stop(IDS);
+    }
+}
