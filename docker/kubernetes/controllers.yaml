@@ -82,9 +82,10 @@ spec:
             # A pod knows its own full name before the cluster's DNS does.
             - name: MOLDAU_ADVERTISED_LISTENERS
               value: CONTROLLER://$(POD_NAME).moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093
-            # Who finds only itself here begins the quorum, so it names the first pod and never the service.
+            # The first one here founds the quorum once the others are known to be empty, so it names pods and never the service.
             - name: MOLDAU_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS
-              value: moldau-controller-0.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093
+              value: >-
+                moldau-controller-0.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-1.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-2.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093
             - {name: MOLDAU_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE, value: "true"}
             # Metrics and health are for everybody in the cluster. With this secret there are the console and /api as well, by
             # kubectl port-forward for example.

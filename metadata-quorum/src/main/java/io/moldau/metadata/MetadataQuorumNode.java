@@ -193,7 +193,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 services.describer(),
                 services.controllerMetrics(),
                 services.faults(),
-                services.probe());
+                services.probe(),
+                hazards);
         var fetches = new MetadataFetchService(
                 directory.clusterId(),
                 quorum,

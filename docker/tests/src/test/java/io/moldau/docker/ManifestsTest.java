@@ -105,7 +105,7 @@ class ManifestsTest {
         assertThat(controllers % 2).as("an odd number of controllers").isOne();
         for (int index = 0; index < controllers; index++) {
             assertThat(config("moldau-controller", index).bootstrapServers())
-                    .containsExactly(new HostPort(host("moldau-controller", 0), controllerPort()));
+                    .isEqualTo(config("moldau-broker", 0).bootstrapServers());
         }
         List<HostPort> known = config("moldau-broker", 0).bootstrapServers();
         assertThat(known)
