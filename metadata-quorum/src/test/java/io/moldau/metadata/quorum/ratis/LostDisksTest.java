@@ -84,9 +84,11 @@ class LostDisksTest {
     void twoEmptyVotersWaitBesideASurvivorUntilAnOperatorResumes() throws Exception {
         quorum.stop(IDS);
         quorum.wipe(List.of(1, 2));
-        OperatorOrder.FOUND.leaveIn(quorum.directory(1));
         quorum.start(IDS);
+        awaitHazard(1, Hazard.VOTER_RECOVERING);
         awaitHazard(2, Hazard.VOTER_RECOVERING);
+        // Ignored, as the survivor responds.
+        OperatorOrder.FOUND.leaveIn(quorum.directory(1));
         awaitHazard(3, Hazard.NO_QUORUM);
         assertThat(quorum.leader()).isEmpty();
 
