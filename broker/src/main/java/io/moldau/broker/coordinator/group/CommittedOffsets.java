@@ -9,6 +9,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.Durations;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -30,6 +31,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +69,9 @@ final class CommittedOffsets {
     /// The groups a producer may have something pending in.
     private final Map<Long, Set<String>> groupsOfProducers = new HashMap<>();
 
+    /// Deleted topics whose offsets have no committed tombstones yet. Those offsets are not served.
+    private final Set<Uuid> deletedTopics = new HashSet<>();
+
     private long commits;
 
     CommittedOffsets(Timeline timeline, GroupTable groups, ClassicGroups classic, GroupCoordinatorConfig config) {
@@ -95,7 +101,9 @@ final class CommittedOffsets {
             out.answer(reply, commitError(request, told));
             return;
         }
-        long expiry = request.retentionTimeMs() == -1 ? CommittedOffset.NO_EXPIRY : nowMs + request.retentionTimeMs();
+        long expiry = request.retentionTimeMs() == -1
+                ? CommittedOffset.NO_EXPIRY
+                : Durations.afterMs(nowMs, request.retentionTimeMs());
         var response = new OffsetCommitResponseData();
         for (var topic : request.topics()) {
             var topicResponse =
@@ -254,7 +262,7 @@ final class CommittedOffsets {
         if (requireStable && isPending(groupId, partition)) {
             return row.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
         }
-        if (offset == null) {
+        if (offset == null || deletedTopics.contains(offset.topicId())) {
             return row;
         }
         return row.setCommittedOffset(offset.offset())
@@ -367,27 +375,73 @@ final class CommittedOffsets {
     ///
     /// @param topics the ids by name
     void onTopicsDeleted(Map<String, Uuid> topics, CoordinatorResult.Builder out) {
-        offsets.forEach((groupId, ofGroup) -> ofGroup.forEach((partition, offset) -> {
-            var deleted = topics.get(partition.topic());
-            if (deleted != null
-                    && (offset.topicId().equals(Uuid.ZERO) || offset.topicId().equals(deleted))) {
-                out.write(GroupRecords.offsetTombstone(groupId, partition));
-            }
-        }));
+        removeIf(
+                (partition, offset) -> {
+                    var deleted = topics.get(partition.topic());
+                    return deleted != null
+                            && (offset.topicId().equals(Uuid.ZERO)
+                                    || offset.topicId().equals(deleted));
+                },
+                out);
     }
 
     /// Tombstones for the offsets of topics that went while nobody coordinated the groups here.
     ///
     /// @param currentId the id of a topic that exists, or null
     void removeOrphans(Function<String, @Nullable Uuid> currentId, CoordinatorResult.Builder out) {
-        offsets.forEach((groupId, ofGroup) -> ofGroup.forEach((partition, offset) -> {
-            var id = currentId.apply(partition.topic());
-            boolean other =
-                    !offset.topicId().equals(Uuid.ZERO) && !offset.topicId().equals(id);
-            if (id == null || other) {
-                out.write(GroupRecords.offsetTombstone(groupId, partition));
-            }
-        }));
+        removeIf(
+                (partition, offset) -> {
+                    var id = currentId.apply(partition.topic());
+                    return id == null
+                            || (!offset.topicId().equals(Uuid.ZERO)
+                                    && !offset.topicId().equals(id));
+                },
+                out);
+    }
+
+    /// Removes orphaned offsets, committed or pending in a transaction, and tries again until they are gone.
+    private void removeIf(BiPredicate<TopicPartition, CommittedOffset> isOrphan, CoordinatorResult.Builder out) {
+        var groupIds = new LinkedHashSet<>(offsets.keySet());
+        groupIds.addAll(pending.keySet());
+        var found = new HashSet<Uuid>();
+        var postponed = new HashSet<Uuid>();
+        for (var groupId : groupIds) {
+            var orphans = new LinkedHashMap<TopicPartition, Uuid>();
+            var valid = new HashSet<TopicPartition>();
+            forEachOffset(groupId, (partition, offset) -> {
+                if (isOrphan.test(partition, offset)) {
+                    orphans.put(partition, offset.topicId());
+                } else {
+                    valid.add(partition);
+                }
+            });
+            orphans.forEach((partition, topicId) -> {
+                found.add(topicId);
+                if (valid.contains(partition)) {
+                    // A tombstone would also remove the offset in the new topic. One of the two is pending, and the
+                    // end of its transaction leaves only one.
+                    postponed.add(topicId);
+                } else {
+                    out.write(GroupRecords.offsetTombstone(groupId, partition));
+                }
+            });
+        }
+        if (!found.isEmpty()) {
+            deletedTopics.addAll(found);
+            deletedTopics.remove(Uuid.ZERO);
+            found.removeAll(postponed);
+            out.then(new OrphanRemoval(() -> deletedTopics.removeAll(found), postponed.isEmpty()));
+        }
+    }
+
+    private void forEachOffset(String groupId, BiConsumer<TopicPartition, CommittedOffset> action) {
+        var ofGroup = offsets.get(groupId);
+        if (ofGroup != null) {
+            ofGroup.forEach(action);
+        }
+        for (var ofProducer : pendingOf(groupId).values()) {
+            ofProducer.forEach((partition, it) -> action.accept(partition, it.offset()));
+        }
     }
 
     // ---- replay ----

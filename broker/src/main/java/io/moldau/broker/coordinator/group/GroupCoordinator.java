@@ -223,7 +223,9 @@ public final class GroupCoordinator {
             MemberContext context, OffsetCommitRequestData request, Reply<OffsetCommitResponseData> reply) {
         submit(
                 request.groupId(),
-                shard -> shard.commitOffsets(context, request, reply, time.milliseconds()),
+                shard -> namesDeletedTopic(request)
+                        ? refuseDeletedTopic(request, reply)
+                        : shard.commitOffsets(context, request, reply, time.milliseconds()),
                 error -> reply.complete(CommittedOffsets.commitError(request, error)));
     }
 
@@ -252,7 +254,10 @@ public final class GroupCoordinator {
                         runtime.submit(
                                 partition,
                                 new Transaction(producerId, producerEpoch, terms),
-                                shard -> shard.commitTransactionalOffsets(context, request, reply, time.milliseconds()),
+                                shard -> namesDeletedTopic(request)
+                                        ? refuseDeletedTopic(request, reply)
+                                        : shard.commitTransactionalOffsets(
+                                                context, request, reply, time.milliseconds()),
                                 error -> reply.complete(CommittedOffsets.commitError(request, error)));
                     }
 
@@ -264,6 +269,24 @@ public final class GroupCoordinator {
                         reply.complete(CommittedOffsets.commitError(request, told));
                     }
                 });
+    }
+
+    /// Asked inside the shard. A topic may have been deleted since the handler looked it up, and the removal of its
+    /// offsets may have run already.
+    private boolean namesDeletedTopic(OffsetCommitRequestData request) {
+        var topics = image.get().topics();
+        for (var topic : request.topics()) {
+            if (!topic.topicId().equals(Uuid.ZERO) && topics.topic(topic.topicId()) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Clients retry this error, and the handler then responds for each topic separately.
+    private static CoordinatorResult refuseDeletedTopic(
+            OffsetCommitRequestData request, Reply<OffsetCommitResponseData> reply) {
+        return answered(reply, CommittedOffsets.commitError(request, Errors.UNKNOWN_TOPIC_OR_PARTITION));
     }
 
     /// A transaction with offsets in this partition has ended; see [io.moldau.broker.transaction.MarkerWriter].

@@ -77,6 +77,7 @@ public final class GroupShard implements CoordinatorShard {
 
     private final Timeline timeline = new Timeline();
     private final GroupCoordinatorConfig config;
+    private final GroupSurroundings surroundings;
     private final GroupTable groups;
     private final ClassicGroups classic;
     private final ConsumerGroups consumers;
@@ -89,6 +90,7 @@ public final class GroupShard implements CoordinatorShard {
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
         this.config = config;
+        this.surroundings = surroundings;
         this.groups = new GroupTable(timeline);
         this.classic = new ClassicGroups(groups, config, surroundings.events(), random);
         var memory = new ConsumerGroupMemory();
@@ -390,6 +392,7 @@ public final class GroupShard implements CoordinatorShard {
             case GroupTimer.RejoinTimeout rejoin -> consumers.onRejoinTimeout(rejoin, nowMs, out);
             case GroupTimer.FetchAssignmentTimeout fetch -> consumers.onFetchAssignmentTimeout(fetch, nowMs, out);
             case GroupTimer.FirstMembers(String groupId) -> streams.onFirstMembers(groupId, nowMs, out);
+            case GroupTimer.RemoveOrphans() -> offsets.removeOrphans(surroundings::topicId, out.splittable());
             case GroupTimer.Cleanup() -> cleanUp(nowMs, out);
         }
         return out.build();

@@ -79,6 +79,14 @@ sealed interface GroupTimer extends TimerEvent {
         }
     }
 
+    /// Offsets of deleted topics are still there.
+    record RemoveOrphans() implements GroupTimer {
+        @Override
+        public Object key() {
+            return this;
+        }
+    }
+
     /// Time to look for expired offsets and groups nobody needs.
     record Cleanup() implements GroupTimer {
         @Override

@@ -397,4 +397,73 @@ class CommittedOffsetsTest {
         it.shard().offsets().compact();
         assertThat(it.shard().offsets().openTransactions()).isZero();
     }
+
+    // ---- deleted topics ----
+
+    private void pendingIn(Uuid topicId, long offset) {
+        var committed = new CommittedOffset(offset, -1, "", it.nowMs(), CommittedOffset.NO_EXPIRY, topicId);
+        it.shard().replay(42L, (short) 0, GroupRecords.offset(GroupHarness.GROUP, PARTITION, committed));
+    }
+
+    private void commitIn(Uuid topicId, long offset) {
+        var request = it.commitRequest("", -1, "t", 0, offset);
+        request.topics().getFirst().setTopicId(topicId);
+        it.commit(request);
+    }
+
+    @Test
+    void aPendingOffsetIsDeletedWithItsTopic() {
+        var old = new Uuid(1, 1);
+        pendingIn(old, 40);
+        it.run(it.shard().onTopicsDeleted(Map.of("t", old)));
+        end(42L, true);
+        assertThat(it.shard().offsets().get(GroupHarness.GROUP, PARTITION)).isNull();
+    }
+
+    @Test
+    void aPendingOffsetOfATopicThatWasDeletedBeforeTheShardLoadedIsDeleted() {
+        pendingIn(new Uuid(1, 1), 40);
+        it.run(it.shard().removeOrphanedOffsets(name -> new Uuid(2, 2)));
+        end(42L, true);
+        assertThat(it.shard().offsets().get(GroupHarness.GROUP, PARTITION)).isNull();
+    }
+
+    @Test
+    void aPendingOffsetInTheNewTopicSurvivesTheRemovalOfTheOldOffset() {
+        var current = it.topic("t", 1);
+        commitIn(new Uuid(1, 1), 7);
+        pendingIn(current, 3);
+        it.run(it.shard().onTopicsDeleted(Map.of("t", new Uuid(1, 1))));
+        assertThat(it.committed("t", 0)).isEqualTo(-1);
+
+        end(42L, true);
+        it.advance(2_000);
+
+        assertThat(it.shard().offsets().of(GroupHarness.GROUP).values())
+                .extracting(CommittedOffset::offset)
+                .containsExactly(3L);
+    }
+
+    @Test
+    void aRejectedRemovalIsRepeatedAndTheOffsetIsNotServedMeanwhile() {
+        var old = new Uuid(1, 1);
+        it.topic("t", 1);
+        commitIn(old, 7);
+        it.refuseNextWrite(Errors.NOT_ENOUGH_REPLICAS);
+        it.run(it.shard().onTopicsDeleted(Map.of("t", old)));
+        assertThat(it.committed("t", 0)).isEqualTo(-1);
+
+        it.advance(2_000);
+        it.restart();
+
+        assertThat(it.committed("t", 0)).isEqualTo(-1);
+    }
+
+    @Test
+    void theLongestRetentionOfAClientDoesNotExpireItsOffset() {
+        it.run(it.shard().onLoaded(it.nowMs()));
+        it.commit(it.commitRequest("", -1, "t", 0, 7L).setRetentionTimeMs(Long.MAX_VALUE));
+        it.advance(2 * CHECK_MS);
+        assertThat(it.committed("t", 0)).isEqualTo(7);
+    }
 }
