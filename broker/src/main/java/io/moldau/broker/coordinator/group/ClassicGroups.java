@@ -127,6 +127,9 @@ final class ClassicGroups {
                 var rest = new CoordinatorResult.Builder();
                 if (groups.find(group.groupId()) != group) {
                     bury(group, storeError(error), nowMs, rest);
+                } else if (error == Errors.REQUEST_TIMED_OUT) {
+                    // The log may still reject the record.
+                    rest.then(this);
                 }
                 return rest.build();
             }

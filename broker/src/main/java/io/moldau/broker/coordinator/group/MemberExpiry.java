@@ -17,6 +17,10 @@ record MemberExpiry(GroupTable groups, String groupId, String memberId, int sess
 
     @Override
     public CoordinatorResult onFailed(Errors error, long nowMs) {
+        if (error == Errors.REQUEST_TIMED_OUT) {
+            // The log may still reject the records.
+            return new CoordinatorResult.Builder().then(this).build();
+        }
         boolean isStillThere = groups.find(groupId) instanceof RecordedGroup<?> group && group.hasMember(memberId);
         return isStillThere
                 ? new CoordinatorResult.Builder()

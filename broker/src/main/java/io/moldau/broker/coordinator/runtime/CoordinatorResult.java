@@ -25,6 +25,12 @@ public record CoordinatorResult(
         return new CoordinatorResult(List.of(), true, false, List.of(effect), List.of());
     }
 
+    CoordinatorResult without(Completion completion) {
+        var others = new ArrayList<>(completions);
+        others.remove(completion);
+        return new CoordinatorResult(records, replay, splittable, effects, others);
+    }
+
     /// Collects what an operation decides on its way.
     public static final class Builder {
         private final List<CoordinatorRecord> records = new ArrayList<>();

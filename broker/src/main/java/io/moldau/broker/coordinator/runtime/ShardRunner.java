@@ -224,6 +224,9 @@ final class ShardRunner<S extends CoordinatorShard> {
                 commit(result.completions());
             } else {
                 last.await(result.completions());
+                if (last.isOverdue()) {
+                    limitWait(last);
+                }
             }
         }
     }
@@ -432,11 +435,23 @@ final class ShardRunner<S extends CoordinatorShard> {
         }
         var deadline = Deadline.afterMillis(services.time().nanoseconds(), services.writeTimeoutMs());
         batch.expireBy(services.timer()
-                .schedule(
-                        deadline,
-                        () -> services.executor()
-                                .execute(() -> mailbox.submit(
-                                        () -> fail(batch.takeCompletions(), Errors.REQUEST_TIMED_OUT)))));
+                .schedule(deadline, () -> services.executor().execute(() -> mailbox.submit(() -> onTimedOut(batch)))));
+    }
+
+    /// A completion that goes on waiting stays with this batch. The last pending batch may be a later one, which can
+    /// be rejected while this one is still committed.
+    private void onTimedOut(WriteBatch batch) {
+        batch.timedOut();
+        for (var completion : batch.takeCompletions()) {
+            begin();
+            var result = completion.onFailed(
+                    Errors.REQUEST_TIMED_OUT, services.time().milliseconds());
+            if (result.completions().contains(completion)) {
+                batch.await(List.of(completion));
+                result = result.without(completion);
+            }
+            carryOut(result);
+        }
     }
 
     // ---- timers ----

@@ -33,6 +33,7 @@ final class WriteBatch implements CoordinatorLog.AppendListener {
     private final Runnable onLateOutcome;
     private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
     private @Nullable TimerTask timeout;
+    private boolean overdue;
     private long lastOffset = -1L;
 
     /// @param transaction what the batch belongs to, null if to none
@@ -104,6 +105,16 @@ final class WriteBatch implements CoordinatorLog.AppendListener {
 
     boolean hasTimeout() {
         return timeout != null;
+    }
+
+    /// The timeout has fired; a completion that is added later needs a new one.
+    void timedOut() {
+        timeout = null;
+        overdue = true;
+    }
+
+    boolean isOverdue() {
+        return overdue;
     }
 
     void cancelTimeout() {

@@ -75,6 +75,7 @@ public final class MarkerSender implements AutoCloseable {
     private final TransactionMetrics metrics;
     private final long requestTimeoutMs;
     private final Consumer<EndMarkers> written;
+    private final Consumer<EndMarkers> abandoned;
 
     /// By transactional id: it has one transaction at a time.
     private final Map<String, Job> jobs = new HashMap<>();
@@ -93,6 +94,21 @@ public final class MarkerSender implements AutoCloseable {
             TransactionMetrics metrics,
             long requestTimeoutMs,
             Consumer<EndMarkers> written) {
+        this(brokers, image, time, timer, executor, metrics, requestTimeoutMs, written, markers -> {});
+    }
+
+    /// @param abandoned told when a partition has fenced the markers, so that they are not sent again; on any thread
+    MarkerSender(
+            BrokerRequests brokers,
+            Supplier<MetadataImage> image,
+            Time time,
+            Timer timer,
+            Executor executor,
+            TransactionMetrics metrics,
+            long requestTimeoutMs,
+            Consumer<EndMarkers> written,
+            Consumer<EndMarkers> abandoned) {
+        this.abandoned = abandoned;
         this.brokers = brokers;
         this.image = image;
         this.time = time;
@@ -279,6 +295,7 @@ public final class MarkerSender implements AutoCloseable {
             int broker, Map<Job, List<TopicPartition>> batch, @Nullable WriteTxnMarkersResponseData answer) {
         var errors = answer == null ? Map.<Long, Map<TopicPartition, Errors>>of() : errors(answer);
         var complete = new ArrayList<Job>();
+        var fenced = new ArrayList<EndMarkers>();
         var again = new LinkedHashMap<Job, Set<TopicPartition>>();
         synchronized (this) {
             var destination = destinations.get(broker);
@@ -298,12 +315,15 @@ public final class MarkerSender implements AutoCloseable {
                         case FENCED -> giveUp(job, partition, results.get(partition));
                     }
                 }
-                if (finish(job)) {
+                if (job.given) {
+                    fenced.add(job.markers);
+                } else if (finish(job)) {
                     complete.add(job);
                 }
             });
         }
         complete.forEach(this::announce);
+        fenced.forEach(abandoned);
         again.forEach(this::later);
         flush(broker);
     }

@@ -93,7 +93,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 services.runtime().executor(),
                 services.metrics(),
                 services.requestTimeoutMs(),
-                this::onMarkersWritten);
+                this::onMarkersWritten,
+                this::onMarkersAbandoned);
         this.runtime = new CoordinatorRuntime<>(TransactionsTopic.NAME, this::newShard, services.runtime());
     }
 
@@ -109,6 +110,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     private void onMarkersWritten(EndMarkers done) {
         // A refusal: whoever is the coordinator now, writes them again.
         runtime.submit(done.shard(), shard -> shard.completed(done, time.milliseconds()), error -> {});
+    }
+
+    private void onMarkersAbandoned(EndMarkers fenced) {
+        // A refusal means that another coordinator has the transaction.
+        runtime.submit(fenced.shard(), shard -> shard.abandoned(fenced), error -> {});
     }
 
     private void fetchId(TransactionShard.IdWanted wanted) {

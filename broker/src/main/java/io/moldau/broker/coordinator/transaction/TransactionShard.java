@@ -20,6 +20,7 @@ import io.moldau.wire.message.DescribeTransactionsResponseData.TopicData;
 import io.moldau.wire.message.ListTransactionsResponseData;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -100,6 +101,11 @@ public final class TransactionShard implements CoordinatorShard {
     /// in Kafka: after a move of the coordinator such a retry is fenced.
     private final Map<String, Short> lastEpochs = new HashMap<>();
 
+    /// The ids whose markers were handed to the sender in this term, until their completion is committed. The sweep
+    /// skips them: a second set of markers could arrive late and end the producer's next transaction.
+    private final Set<String> ending = new HashSet<>();
+
+    private boolean sweepScheduled;
     private int coordinatorEpoch = -1;
 
     /// @param transactionVersion the finalized level of `transaction.version`
@@ -428,7 +434,47 @@ public final class TransactionShard implements CoordinatorShard {
         if (prepared.bumpsEpochs()) {
             lastEpochs.remove(id);
         }
-        out.cancel(new TransactionTimer.TimeoutOf(id)).answer(outlets.markers(), markers(id, prepared));
+        out.cancel(new TransactionTimer.TimeoutOf(id));
+        sendMarkers(id, prepared, out);
+    }
+
+    private void sendMarkers(String id, TransactionState prepared, CoordinatorResult.Builder out) {
+        ending.add(id);
+        out.answer(outlets.markers(), markers(id, prepared));
+    }
+
+    /// The sender has given up on these markers. If this shard is still the coordinator, the sweep sends them again.
+    CoordinatorResult abandoned(EndMarkers markers) {
+        var state = transactions.get(markers.transactionalId());
+        if (state != null
+                && state.status().isPrepared()
+                && markers(markers.transactionalId(), state).equals(markers)) {
+            ending.remove(markers.transactionalId());
+        }
+        return CoordinatorResult.NOTHING;
+    }
+
+    /// Sends the markers of every decided transaction that has no sender. Runs for as long as any is decided and not
+    /// complete, so an idle shard has no timer for it.
+    private CoordinatorResult sweep() {
+        sweepScheduled = false;
+        var out = new CoordinatorResult.Builder();
+        transactions.forEach((id, state) -> {
+            if (state.status().isPrepared()) {
+                scheduleSweep(out);
+                if (!transactions.isUncommitted(id) && !ending.contains(id)) {
+                    sendMarkers(id, state, out);
+                }
+            }
+        });
+        return out.build();
+    }
+
+    private void scheduleSweep(CoordinatorResult.Builder out) {
+        if (!sweepScheduled) {
+            sweepScheduled = true;
+            out.schedule(new TransactionTimer.Sweep(), config.abortRetryIntervalMs());
+        }
     }
 
     private EndMarkers markers(String id, TransactionState prepared) {
@@ -453,10 +499,10 @@ public final class TransactionShard implements CoordinatorShard {
                 || !markers(id, state).equals(markers)) {
             return CoordinatorResult.NOTHING; // Known already, or of an earlier term.
         }
-        var written = new Written(
-                out -> {},
-                error -> {},
-                out -> out.schedule(new TransactionTimer.Completion(markers), COMPLETION_RETRY_MS));
+        var written = new Written(out -> ending.remove(id), error -> {}, out -> {
+            out.schedule(new TransactionTimer.Completion(markers), COMPLETION_RETRY_MS);
+            scheduleSweep(out);
+        });
         return new CoordinatorResult.Builder()
                 .write(TransactionRecords.state(id, state.completed(nowMs), transactionVersion.getAsInt()))
                 .then(written)
@@ -477,6 +523,7 @@ public final class TransactionShard implements CoordinatorShard {
         return switch (timer) {
             case TransactionTimer.Timeout timeout -> onTimeout(timeout, NO_ID, nowMs);
             case TransactionTimer.Completion(EndMarkers markers) -> completed(markers, nowMs);
+            case TransactionTimer.Sweep() -> sweep();
             case TransactionTimer.Expiration() -> expire(nowMs);
         };
     }
@@ -542,6 +589,9 @@ public final class TransactionShard implements CoordinatorShard {
             Consumer<CoordinatorResult.Builder> committed,
             Reply<Errors> reply,
             CoordinatorResult.Builder out) {
+        if (next.status().isPrepared()) {
+            scheduleSweep(out);
+        }
         // Known late, it may be past already.
         Consumer<CoordinatorResult.Builder> follow = after -> {
             var current = transactions.committed(id);
@@ -648,7 +698,8 @@ public final class TransactionShard implements CoordinatorShard {
         var out = new CoordinatorResult.Builder();
         transactions.forEach((id, state) -> {
             if (state.status().isPrepared()) {
-                out.answer(outlets.markers(), markers(id, state));
+                sendMarkers(id, state, out);
+                scheduleSweep(out);
             } else if (state.status() == TransactionStatus.ONGOING) {
                 out.schedule(timeoutOf(id, state), Math.max(0, state.startMs() + state.timeoutMs() - nowMs));
             }

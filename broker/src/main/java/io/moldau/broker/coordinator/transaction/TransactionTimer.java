@@ -25,6 +25,14 @@ sealed interface TransactionTimer extends TimerEvent {
         }
     }
 
+    /// Time to look for decided transactions whose markers nobody is sending.
+    record Sweep() implements TransactionTimer {
+        @Override
+        public Object key() {
+            return this;
+        }
+    }
+
     /// Time to look for ids nobody uses.
     record Expiration() implements TransactionTimer {
         @Override

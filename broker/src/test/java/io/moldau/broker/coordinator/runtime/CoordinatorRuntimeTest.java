@@ -475,4 +475,63 @@ class CoordinatorRuntimeTest {
         runtime.endTransaction(9, new TransactionEnd(7L, (short) 4, 1, true, 2), error -> answers.add(error.name()));
         assertThat(answers).containsExactly("NOT_COORDINATOR", "NOT_COORDINATOR");
     }
+
+    /// Records what it is told, and goes on waiting after a timeout.
+    private Completion persistent() {
+        return new Completion() {
+            @Override
+            public CoordinatorResult onCommitted(long nowMs) {
+                answers.add("committed");
+                return CoordinatorResult.NOTHING;
+            }
+
+            @Override
+            public CoordinatorResult onFailed(Errors error, long nowMs) {
+                answers.add("failed " + error);
+                return error == Errors.REQUEST_TIMED_OUT
+                        ? new CoordinatorResult.Builder().then(this).build()
+                        : CoordinatorResult.NOTHING;
+            }
+        };
+    }
+
+    @Test
+    void aCompletionThatWaitsOnAfterATimeoutStaysWithItsOwnBatch() {
+        log.holdCommits();
+        runtime.submit(
+                0,
+                shard -> new CoordinatorResult.Builder()
+                        .write(CounterShard.record("a", 1, 0))
+                        .then(persistent())
+                        .build(),
+                error -> answers.add(error.name()));
+        advance(4_000);
+        log.holdAppends();
+        add("b");
+        advance(1_000);
+
+        log.refuseNextAppend(Errors.NOT_ENOUGH_REPLICAS);
+        log.releaseAppends();
+        log.releaseCommits();
+
+        assertThat(answers).containsExactly("failed REQUEST_TIMED_OUT", "NOT_ENOUGH_REPLICAS", "committed");
+    }
+
+    @Test
+    void aReadBehindABatchThatHasTimedOutHasItsOwnDeadline() {
+        log.holdCommits();
+        add("a");
+        advance(5_000);
+        runtime.submit(
+                0,
+                shard -> new CoordinatorResult.Builder()
+                        .then(Completion.answer(answers::add, "read", Errors::name))
+                        .build(),
+                error -> answers.add(error.name()));
+        assertThat(answers).hasSize(1);
+
+        advance(5_000);
+
+        assertThat(answers).containsExactly("REQUEST_TIMED_OUT", "REQUEST_TIMED_OUT");
+    }
 }

@@ -14,6 +14,7 @@ import static io.moldau.broker.coordinator.transaction.TransactionStatus.PREPARE
 import static io.moldau.broker.coordinator.transaction.TransactionStatus.PREPARE_COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.transaction.TransactionShard.ProducerAnswer;
 import io.moldau.broker.coordinator.transaction.TransactionShard.ProducerIdAndEpoch;
 import io.moldau.common.Errors;
@@ -594,5 +595,36 @@ class TransactionShardTest {
         assertThat(it.init(7, LAST_EPOCH).error())
                 .as("somebody else has taken over")
                 .isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    // ---- the sweep ----
+
+    private static final long SWEEP_MS = TransactionCoordinatorConfig.DEFAULTS.abortRetryIntervalMs();
+
+    @Test
+    void theSweepSendsMarkersOfADecisionThatNobodyFollowedUp() {
+        it.given(stateOf(ONGOING, 5, 0));
+        var decision = it.shard()
+                .endTransaction(
+                        it.producer(), true, (short) 0, answer -> {}, it.shell().nowMs());
+        it.shell().run(new CoordinatorResult(decision.records(), true, false, decision.effects(), List.of()));
+        assertThat(it.markers()).isEmpty();
+
+        it.shell().advance(SWEEP_MS);
+        it.writeMarkers();
+
+        assertThat(it.state().status()).isEqualTo(COMPLETE_COMMIT);
+    }
+
+    @Test
+    void theSweepRepeatsMarkersOnlyAfterTheSenderHasGivenUp() {
+        it.given(stateOf(PREPARE_COMMIT, 5, 0));
+        it.shell().advance(3 * SWEEP_MS);
+        assertThat(it.markers()).hasSize(1);
+
+        it.shell().run(it.shard().abandoned(it.markers().getFirst()));
+        it.shell().advance(3 * SWEEP_MS);
+
+        assertThat(it.markers()).hasSize(2);
     }
 }
