@@ -22,7 +22,7 @@ public final class Planted {
 
     private Planted() {}
 
-    public static long endOfTime(Object partition) {
+    public static long endOfTime(Object partition, int leaderEpoch) {
         return Long.MAX_VALUE;
     }
 

@@ -12,7 +12,7 @@ enum PlantedBug {
             "io/moldau/broker/api/data/ProduceHandler$Exchange",
             "acknowledge",
             "io/moldau/broker/replica/Partition",
-            "highWatermark",
+            "highWatermarkIn",
             "endOfTime")),
     /// A follower cuts its log at its own high watermark (before KIP-101).
     TRUNCATE_TO_HIGH_WATERMARK(new Swap(

@@ -100,10 +100,8 @@ public final class Partition {
 
     private final Object watcherLock = new Object();
 
-    /// For the high watermark.
-    private final WatermarkWaits waits = new WatermarkWaits();
-
-    private final WatermarkWaits lowWaits = new WatermarkWaits();
+    /// The current leadership of this node, or its last one. Written inside the mailbox.
+    private volatile Leadership leadership = Leadership.unknown();
 
     private final RefusedProducers refusedProducers = new RefusedProducers();
 
@@ -160,7 +158,7 @@ public final class Partition {
 
     /// How many requests wait for the high watermark.
     public int waitCount() {
-        return waits.size();
+        return leadership.highWaits.size();
     }
 
     public boolean isLeader() {
@@ -186,6 +184,14 @@ public final class Partition {
 
     public long highWatermark() {
         return highWatermark;
+    }
+
+    /// The offset below which the records that this node's log held as the leader in `leaderEpoch` are committed; -1 if
+    /// that is no longer known. Acknowledgements use this and not [#highWatermark], which after a change of leader
+    /// counts the new leader's records at the same offsets.
+    public long highWatermarkIn(int leaderEpoch) {
+        Leadership current = leadership;
+        return current.includes(leaderEpoch) ? current.committedUpTo(highWatermark) : -1L;
     }
 
     public long lastStableOffset() {
@@ -224,6 +230,9 @@ public final class Partition {
                         durableEnd(),
                         highWatermark,
                         now);
+                if (leadership.hasEnded()) {
+                    leadership = new Leadership(registration.leaderEpoch());
+                }
                 role = new Role.Leader(state, registration.leaderEpoch(), services.localId());
                 raise(state.highWatermark());
             }
@@ -266,8 +275,11 @@ public final class Partition {
             fetchedFrom = -1;
         }
         role = new Role.Follower(leaderEpoch, leader);
+        if (!leadership.hasEnded()) {
+            leadership.end(highWatermark);
+        }
         tail.clear();
-        failWaits(reason);
+        failWaits(leadership, reason);
         changed(0);
     }
 
@@ -290,13 +302,14 @@ public final class Partition {
     public void appendAsLeader(BufferRecords records, AppendTerms terms, AppendCallback callback) {
         if (mailbox.tryEnter()) {
             AppendOutcome outcome;
+            int leaderEpoch = role.leaderEpoch();
             try {
                 outcome = append(records.buffer(), terms);
             } finally {
                 mailbox.exit();
             }
             afterAppend(outcome, records.sizeInBytes());
-            callback.appended(outcome);
+            callback.appended(outcome, leaderEpoch);
             return;
         }
         records.retain();
@@ -305,7 +318,7 @@ public final class Partition {
                 int size = records.sizeInBytes();
                 AppendOutcome outcome = append(records.buffer(), terms);
                 afterAppend(outcome, size);
-                callback.appended(outcome);
+                callback.appended(outcome, role.leaderEpoch());
             } finally {
                 // Not before the callback, which may retain them for another try.
                 records.release();
@@ -326,7 +339,7 @@ public final class Partition {
                 AppendOutcome outcome = append(it.records().buffer(), it.terms());
                 afterAppend(outcome, size);
                 try {
-                    it.callback().appended(outcome);
+                    it.callback().appended(outcome, role.leaderEpoch());
                 } catch (RuntimeException e) {
                     // Those behind it have waited too.
                     services.faults().handle("answering an append to " + topicPartition(), e);
@@ -1037,7 +1050,8 @@ public final class Partition {
 
     /// Null if the offset has just been deleted.
     private @Nullable RecordBytes readRecords(long offset, int maxBytes, long upTo, boolean atLeastOne) {
-        if (offset >= tailMarks.from()) {
+        // Compaction and repair rewrite closed segments only, so the cache can be trusted for the active one only.
+        if (offset >= tailMarks.from() && offset >= log.view().activeSegmentBaseOffset()) {
             RecordParts cached = tail.read(offset, maxBytes, upTo, atLeastOne);
             if (cached != null) {
                 return cached;
@@ -1080,10 +1094,15 @@ public final class Partition {
     /// @return the offset below which nothing is left here
     /// @throws ApiException with the error for the client
     public long deleteRecordsBefore(long offset) {
-        if (!isLeader()) {
+        return deleteRecordsBefore(offset, leaderEpoch());
+    }
+
+    /// [#deleteRecordsBefore(long)] as the leader in `leaderEpoch`.
+    public long deleteRecordsBefore(long offset, int leaderEpoch) {
+        long committed = highWatermarkIn(leaderEpoch);
+        if (committed < 0 || !isLeader()) {
             throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER);
         }
-        long committed = highWatermark;
         long to = offset == UP_TO_HIGH_WATERMARK ? committed : offset;
         if (to < 0 || to > committed) {
             throw new ApiException(
@@ -1141,41 +1160,71 @@ public final class Partition {
         }
     }
 
-    /// Tells the listener when the high watermark is at or above `offset`: at once on this thread if it is, else
-    /// later.
+    /// [#whenHighWatermarkReaches(int, long, WatermarkWait.Listener)] in the current leader epoch. Not for the
+    /// acknowledgement of an append, whose epoch may be an earlier one.
     public WatermarkWait whenHighWatermarkReaches(long offset, WatermarkWait.Listener listener) {
-        return waiting(waits.add(offset, listener));
+        return whenHighWatermarkReaches(leaderEpoch(), offset, listener);
     }
 
-    /// The same for the low watermark, [#lowWatermark].
+    /// Tells the listener when [#highWatermarkIn] that epoch is at or above `offset`, or cannot get there any more: at
+    /// once on this thread if that is known, else later.
+    public WatermarkWait whenHighWatermarkReaches(int leaderEpoch, long offset, WatermarkWait.Listener listener) {
+        Leadership of = leadershipIn(leaderEpoch);
+        return waiting(of, of.highWaits.add(offset, listener));
+    }
+
+    /// [#whenLowWatermarkReaches(int, long, WatermarkWait.Listener)] in the current leader epoch.
     public WatermarkWait whenLowWatermarkReaches(long offset, WatermarkWait.Listener listener) {
-        return waiting(lowWaits.add(offset, listener));
+        return whenLowWatermarkReaches(leaderEpoch(), offset, listener);
+    }
+
+    /// Tells the listener when the [#lowWatermark] is at or above `offset`, or this node has stopped leading since that
+    /// epoch.
+    public WatermarkWait whenLowWatermarkReaches(int leaderEpoch, long offset, WatermarkWait.Listener listener) {
+        Leadership of = leadershipIn(leaderEpoch);
+        return waiting(of, of.lowWaits.add(offset, listener));
+    }
+
+    private Leadership leadershipIn(int leaderEpoch) {
+        Leadership current = leadership;
+        return current.includes(leaderEpoch) ? current : Leadership.unknown();
     }
 
     /// It may have risen, or the leadership ended, before anybody could see this wait.
-    private WatermarkWait waiting(WatermarkWait wait) {
-        completeWaits();
-        completeLowWaits();
-        if (!isLeader()) {
-            failWaits(Errors.NOT_LEADER_OR_FOLLOWER);
+    private WatermarkWait waiting(Leadership of, WatermarkWait wait) {
+        completeWaits(of);
+        completeLowWaits(of);
+        if (of.hasEnded()) {
+            failWaits(of, Errors.NOT_LEADER_OR_FOLLOWER);
         }
         return wait;
     }
 
     private void completeWaits() {
-        waits.end(highWatermark, Errors.NONE);
+        completeWaits(leadership);
+    }
+
+    private void completeWaits(Leadership of) {
+        of.highWaits.end(of.committedUpTo(highWatermark), Errors.NONE);
     }
 
     private void completeLowWaits() {
-        if (!lowWaits.isEmpty()) {
-            lowWaits.end(lowWatermark(), Errors.NONE);
+        completeLowWaits(leadership);
+    }
+
+    private void completeLowWaits(Leadership of) {
+        if (!of.lowWaits.isEmpty()) {
+            long reached = lowWatermark();
+            if (!of.hasEnded()) {
+                of.lowWaits.end(reached, Errors.NONE);
+            }
         }
     }
 
-    private void failWaits(Errors reason) {
-        completeWaits();
-        waits.end(Long.MAX_VALUE, reason);
-        lowWaits.end(Long.MAX_VALUE, reason);
+    private void failWaits(Leadership of, Errors reason) {
+        completeWaits(of);
+        of.highWaits.end(Long.MAX_VALUE, reason);
+        of.lowWaits.end(Long.MAX_VALUE, reason);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.moldau.broker.transaction;
 
+import io.moldau.broker.replica.AppendCallback;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
@@ -155,24 +156,27 @@ public final class MarkerWriter {
                     AppendTerms.ANY_EPOCH,
                     true,
                     TransactionTerms.ofMarker(end.transactionVersion()));
-            partition.appendAsLeader(HeapRecords.of(batch), terms, outcome -> {
-                switch (outcome) {
-                    case AppendOutcome.Appended it -> await(partition, it.lastOffset(), result);
-                    case AppendOutcome.Duplicate it -> await(partition, it.lastOffset(), result);
-                    case AppendOutcome.Unverified it -> decide(result, Errors.INVALID_TXN_STATE);
-                    case AppendOutcome.Rejected it -> decide(result, it.error());
-                }
-            });
+            partition.appendAsLeader(HeapRecords.of(batch), terms, (AppendCallback.WithEpoch)
+                    (outcome, leaderEpoch) -> {
+                        switch (outcome) {
+                            case AppendOutcome.Appended it -> await(partition, leaderEpoch, it.lastOffset(), result);
+                            case AppendOutcome.Duplicate it -> await(partition, leaderEpoch, it.lastOffset(), result);
+                            case AppendOutcome.Unverified it -> decide(result, Errors.INVALID_TXN_STATE);
+                            case AppendOutcome.Rejected it -> decide(result, it.error());
+                        }
+                    });
         }
 
-        private void await(Partition partition, long lastOffset, WritableTxnMarkerPartitionResult result) {
-            if (partition.highWatermark() > lastOffset) {
+        private void await(
+                Partition partition, int leaderEpoch, long lastOffset, WritableTxnMarkerPartitionResult result) {
+            if (partition.highWatermarkIn(leaderEpoch) > lastOffset) {
                 decide(result, committed(partition));
                 return;
             }
             // Under the lock, so that the wait is in the list before it can be looked for there.
             synchronized (waiting) {
                 var ack = partition.whenHighWatermarkReaches(
+                        leaderEpoch,
                         lastOffset + 1,
                         outcome -> decide(result, outcome == Errors.NONE ? committed(partition) : outcome));
                 waiting.add(new Waiting(ack, result));

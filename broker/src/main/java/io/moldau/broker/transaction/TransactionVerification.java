@@ -152,14 +152,16 @@ public final class TransactionVerification {
             }
             var transaction = next.terms().transaction();
             var terms = guard == null ? next.terms() : next.terms().with(transaction.with(guard));
-            return new Partition.QueuedAppend(next.records(), terms, outcome -> {
-                next.records().release();
-                next.callback()
-                        .appended(
-                                outcome instanceof AppendOutcome.Unverified
-                                        ? rejected(Errors.INVALID_TXN_STATE)
-                                        : outcome);
-            });
+            return new Partition.QueuedAppend(next.records(), terms, (AppendCallback.WithEpoch)
+                    (outcome, leaderEpoch) -> {
+                        next.records().release();
+                        next.callback()
+                                .appended(
+                                        outcome instanceof AppendOutcome.Unverified
+                                                ? rejected(Errors.INVALID_TXN_STATE)
+                                                : outcome,
+                                        leaderEpoch);
+                    });
         });
     }
 

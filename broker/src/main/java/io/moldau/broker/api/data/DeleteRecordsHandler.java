@@ -51,7 +51,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
     }
 
     /// Gone from this replica, and not yet from all.
-    private record Deleted(Partition partition, long offset, DeleteRecordsPartitionResult answer) {}
+    private record Deleted(Partition partition, int leaderEpoch, long offset, DeleteRecordsPartitionResult answer) {}
 
     /// One request and the answer that grows. Fields of the answer are written by the thread that decides their
     /// partition; the last of them, by the count, sends it.
@@ -115,7 +115,8 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                         Errors.POLICY_VIOLATION,
                         "cleanup.policy of " + topic + " is without delete, so its records stay");
             }
-            return new Deleted(partition, partition.deleteRecordsBefore(it.offset()), answer);
+            int leaderEpoch = partition.leaderEpoch();
+            return new Deleted(partition, leaderEpoch, partition.deleteRecordsBefore(it.offset(), leaderEpoch), answer);
         }
 
         /// On the event loop.
@@ -124,11 +125,14 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
             for (Deleted it : undecided) {
                 it.answer().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
                 open.incrementAndGet();
-                waits.add(it.partition().whenLowWatermarkReaches(it.offset(), outcome -> {
+                waits.add(it.partition().whenLowWatermarkReaches(it.leaderEpoch(), it.offset(), outcome -> {
                     it.answer()
                             .setErrorCode(outcome.code())
                             .setLowWatermark(
-                                    outcome == Errors.NONE ? it.partition().lowWatermark() : -1L);
+                                    outcome == Errors.NONE
+                                            ? Math.max(
+                                                    it.offset(), it.partition().lowWatermark())
+                                            : -1L);
                     decided();
                 }));
             }

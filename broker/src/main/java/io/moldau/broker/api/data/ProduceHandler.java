@@ -1,6 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.delayed.Deadlines.Deadline;
+import io.moldau.broker.replica.AppendCallback;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -202,7 +203,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 produceInTransaction(
                         partition, records, terms.with(verification.produceTerms(context.apiVersion())), answer);
             } else {
-                partition.appendAsLeader(records, terms, outcome -> appended(partition, outcome, answer));
+                partition.appendAsLeader(records, terms, responding(partition, answer));
             }
         }
 
@@ -222,7 +223,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         /// The first batch of a transaction in the partition waits for the transaction coordinator.
         private void produceInTransaction(
                 Partition partition, BufferRecords records, AppendTerms terms, PartitionProduceResponse answer) {
-            partition.appendAsLeader(records, terms, outcome -> {
+            partition.appendAsLeader(records, terms, (AppendCallback.WithEpoch) (outcome, leaderEpoch) -> {
                 if (outcome instanceof AppendOutcome.Unverified) {
                     verification.append(
                             partition,
@@ -230,9 +231,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                             context.apiVersion(),
                             records,
                             terms,
-                            later -> appended(partition, later, answer));
+                            responding(partition, answer));
                 } else {
-                    appended(partition, outcome, answer);
+                    appended(partition, outcome, leaderEpoch, answer);
                 }
             });
         }
@@ -292,19 +293,24 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             transactionalProducer = producerId;
         }
 
-        private void appended(Partition partition, AppendOutcome outcome, PartitionProduceResponse answer) {
+        private AppendCallback.WithEpoch responding(Partition partition, PartitionProduceResponse answer) {
+            return (outcome, leaderEpoch) -> appended(partition, outcome, leaderEpoch, answer);
+        }
+
+        private void appended(
+                Partition partition, AppendOutcome outcome, int leaderEpoch, PartitionProduceResponse answer) {
             switch (outcome) {
                 case AppendOutcome.Appended it -> {
                     answer.setBaseOffset(it.baseOffset())
                             .setLogAppendTimeMs(it.logAppendTimeMs())
                             .setLogStartOffset(it.logStartOffset());
-                    acknowledge(partition, it.lastOffset(), answer);
+                    acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
                 case AppendOutcome.Duplicate it -> {
                     answer.setBaseOffset(it.baseOffset())
                             .setLogAppendTimeMs(it.logAppendTimeMs())
                             .setLogStartOffset(it.logStartOffset());
-                    acknowledge(partition, it.lastOffset(), answer);
+                    acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
                 case AppendOutcome.Unverified it -> {
                     fail(answer, Errors.INVALID_TXN_STATE, "the transaction coordinator was not asked");
@@ -326,12 +332,13 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
         }
 
-        private void acknowledge(Partition partition, long lastOffset, PartitionProduceResponse answer) {
+        private void acknowledge(
+                Partition partition, int leaderEpoch, long lastOffset, PartitionProduceResponse answer) {
             if (request.acks() != ACKS_ALL) {
                 decided();
                 return;
             }
-            if (partition.highWatermark() > lastOffset) {
+            if (partition.highWatermarkIn(leaderEpoch) > lastOffset) {
                 committed(partition, answer);
                 decided();
                 return;
@@ -343,7 +350,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                     decided();
                     return;
                 }
-                WatermarkWait wait = partition.whenHighWatermarkReaches(lastOffset + 1, outcome -> {
+                WatermarkWait wait = partition.whenHighWatermarkReaches(leaderEpoch, lastOffset + 1, outcome -> {
                     if (outcome != Errors.NONE) {
                         fail(answer, outcome, "leadership ended before all in-sync replicas had the records");
                     } else {

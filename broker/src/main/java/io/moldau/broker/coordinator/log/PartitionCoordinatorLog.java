@@ -98,9 +98,9 @@ public final class PartitionCoordinatorLog implements CoordinatorLog {
         partition.appendAsLeader(HeapRecords.of(batch), terms, outcome -> {
             switch (outcome) {
                 case AppendOutcome.Appended appended ->
-                    listener.appended(appended.lastOffset(), partition.highWatermark());
+                    listener.appended(appended.lastOffset(), partition.highWatermarkIn(leaderEpoch));
                 case AppendOutcome.Duplicate duplicate ->
-                    listener.appended(duplicate.lastOffset(), partition.highWatermark());
+                    listener.appended(duplicate.lastOffset(), partition.highWatermarkIn(leaderEpoch));
                 case AppendOutcome.Unverified unverified ->
                     listener.rejected(Errors.INVALID_TXN_STATE, "its transaction was not verified");
                 case AppendOutcome.Rejected rejected -> listener.rejected(rejected.error(), rejected.message());
@@ -112,7 +112,7 @@ public final class PartitionCoordinatorLog implements CoordinatorLog {
     public void whenCommitted(TopicPartition id, int leaderEpoch, long offset, Runnable callback) {
         var partition = led(id, leaderEpoch);
         if (partition != null) {
-            partition.whenHighWatermarkReaches(offset, outcome -> {
+            partition.whenHighWatermarkReaches(leaderEpoch, offset, outcome -> {
                 if (outcome == Errors.NONE) {
                     callback.run();
                 }

@@ -264,6 +264,14 @@ public final class DataNode implements AutoCloseable {
         return "127.0.0.1:" + address.getPort();
     }
 
+    PartitionRegistry partitions() {
+        return partitions;
+    }
+
+    LogDirs logs() {
+        return logs;
+    }
+
     NettyServer server() {
         return server;
     }
