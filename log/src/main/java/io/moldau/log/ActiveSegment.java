@@ -70,15 +70,12 @@ final class ActiveSegment {
         var view = state.view();
         var segments = state.segments();
         var old = segments[segments.length - 1];
-        if (old.sizeInBytes() == 0) {
-            // Nothing to keep: the new segment takes the place of the empty one.
-            segments = Arrays.copyOf(segments, segments.length - 1);
-            content.publishSegments(segments);
-            old.deleteFiles();
-        } else {
-            old.becomeInactive();
-            producers.takeSnapshot(baseOffset, state);
+        if (old.sizeInBytes() == 0 && old.baseOffset() == baseOffset) {
+            return old;
         }
+        // An empty segment stays too: the journal may name it, and the log may start in it.
+        old.becomeInactive();
+        producers.takeSnapshot(baseOffset, state);
         var segment = home.createSegment(baseOffset, nowMs);
         var after = Arrays.copyOf(segments, segments.length + 1);
         after[segments.length] = segment;

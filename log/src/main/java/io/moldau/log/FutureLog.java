@@ -548,6 +548,9 @@ public final class FutureLog {
                 journal.saveCleanedUpTo();
             }
             journal.arriving(log, summary);
+            if (log.mayHaveGaps()) {
+                journal.gapsMayCome(log);
+            }
         });
         try {
             storage.rename(directory, home);

@@ -29,6 +29,11 @@ public interface LogJournal {
     /// replaced by what compaction made of them, or come so from the leader.
     void gapsMayCome(PartitionLog log) throws IOException;
 
+    /// Whether [#gapsMayCome] was ever said of the log, or it is not known.
+    default boolean mayHaveGaps(PartitionLog log) {
+        return true;
+    }
+
     /// The log's directory is about to be given up; the partition may get another one, which begins
     /// anew. Durable on return.
     void beforeDeletion(PartitionLog log) throws IOException;

@@ -165,17 +165,25 @@ final class LogTruncation {
     }
 
     private void startAgain(long offset) throws IOException {
-        // First the word: a crash in between leaves the old segments or the new one, and both fit it.
-        try {
-            home.logStartAdvanced(offset);
-        } catch (IOException e) {
-            throw home.unlessFull(e);
+        // The journal must never say that the log starts below its first segment, nor expect records of segments that
+        // are gone. So a start that moves up is noted before the segments go, and one that moves down after.
+        boolean movesDown = offset < content.state().view().logStartOffset();
+        if (!movesDown) {
+            try {
+                home.logStartAdvanced(offset);
+            } catch (IOException e) {
+                throw home.unlessFull(e);
+            }
         }
         content.countTruncation();
         flush.cut(offset);
         flush.beginAt(offset);
         var old = content.state().segments();
         doomAll(old);
+        if (movesDown) {
+            home.sync();
+            home.logStartAdvanced(offset);
+        }
         guard.gone(List.of(old));
         producers.clear();
         producers.noteTransactions(offset);
@@ -189,7 +197,8 @@ final class LogTruncation {
     private void doomAll(LogSegment[] segments) throws IOException {
         // The new segment may get the name of one that retention has let go of.
         doomed.renameAll();
-        for (var segment : segments) {
+        // Newest first, so that a crash leaves a prefix of the log and not a log whose first segment is missing.
+        for (var segment : List.of(segments).reversed()) {
             doomed.add(segment);
         }
     }
@@ -197,6 +206,8 @@ final class LogTruncation {
     /// A log without records gets a file that can hold offsets below its start. A crash before they are written leaves
     /// an end below the start, with which loading begins again at the start. Under the log's lock.
     void beginBeforeLogStart(long baseOffset, long nowMs) throws IOException {
+        // The journal's digest names the segment that is replaced here.
+        home.beforeTruncation(baseOffset);
         doomAll(content.state().segments());
         var segment = home.createSegment(baseOffset, nowMs);
         home.sync();

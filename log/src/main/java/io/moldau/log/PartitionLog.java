@@ -458,6 +458,11 @@ public final class PartitionLog {
         return retention.held();
     }
 
+    /// Whether offsets may be missing between the log's batches.
+    boolean mayHaveGaps() {
+        return home.place().journal().mayHaveGaps(this);
+    }
+
     /// Whether [#deleteDoomedFiles] has something to do.
     public boolean hasDoomedFiles(long nowMs) {
         return doomed.hasWork(nowMs);

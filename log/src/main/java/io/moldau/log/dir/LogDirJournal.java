@@ -285,6 +285,11 @@ final class LogDirJournal {
         }
     }
 
+    synchronized boolean mayHaveGaps(TopicPartition partition) {
+        var log = logs.get(partition);
+        return log != null && log.mayHaveGaps;
+    }
+
     /// Takes note of how far logs have been compacted.
     synchronized void cleaned(Map<TopicPartition, Long> offsets) throws IOException {
         for (var entry : offsets.entrySet()) {

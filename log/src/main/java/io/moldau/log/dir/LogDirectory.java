@@ -334,6 +334,12 @@ final class LogDirectory implements LogJournal {
     }
 
     @Override
+    public boolean mayHaveGaps(PartitionLog log) {
+        var open = journal;
+        return open == null || open.mayHaveGaps(log.topicPartition());
+    }
+
+    @Override
     public long cleanedUpTo(PartitionLog log) {
         return cleaned.get(log.topicPartition());
     }

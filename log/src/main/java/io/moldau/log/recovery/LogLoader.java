@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class LogLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
-    private static final String REMEDY =
-            "Restore the file, or delete the partition's directory to have it copied from another replica; if another"
-                    + " program wrote it, delete moldau-log-checkpoint and moldau-log-journal-* beside it";
+    private static final String REMEDY = CorruptLogException.REMEDY
+            + ". If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
+            + " moldau-log-journal-* out of the log directory";
 
     private final LogStorage storage;
     private final Path directory;
@@ -148,7 +148,7 @@ public final class LogLoader {
                         + "' says that '" + directory + "' begins at offset " + logStartOffset
                         + ", but its records end at offset " + endOffset
                         + ": one of them is damaged. Remove the partition's line from the checkpoint if the records are"
-                        + " right, or delete the partition's directory");
+                        + " right, else restore the records from a backup. " + CorruptLogException.KEEP_FILES);
             }
             // DeleteRecords reached further than what survived; the records that are left are gone by its word.
             endOffset = logStartOffset;
@@ -175,7 +175,8 @@ public final class LogLoader {
 
     /// @param segment the file whose end or damage makes the log so short
     private void refuseIfShort(long endOffset, LogSegment segment, int position) throws CorruptLogException {
-        if (endOffset < known.durableUpTo()) {
+        // Records below the log start are deleted, whether or not they ever reached the disk.
+        if (Math.max(endOffset, known.logStartOffset()) < known.durableUpTo()) {
             throw new CorruptLogException("The log in '" + directory + "' ends at offset " + endOffset + ", at byte "
                     + position + " of '" + segment.path() + "', but records up to offset " + known.durableUpTo()
                     + " were there: that file or the one behind it is damaged or missing. " + REMEDY);

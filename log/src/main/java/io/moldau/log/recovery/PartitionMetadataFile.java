@@ -64,8 +64,8 @@ public final class PartitionMetadataFile {
         boolean known = !topicId.equals(Uuid.ZERO);
         if (id == null && !known && !missing && !mayBeTorn) {
             throw new CorruptLogException("'" + path + "' cannot be read, so nobody knows whose records these are."
-                    + " Write 'version: 0' and 'topic_id: ' with the topic's id into it, a line each, or delete the"
-                    + " directory to have it copied from another replica");
+                    + " Write 'version: 0' and 'topic_id: ' with the topic's id into it, a line each. "
+                    + CorruptLogException.KEEP_FILES);
         }
         if (id == null && known && storage.isDirectory(directory)) {
             LOG.warn("Writing a missing or damaged file again file={} topicId={}", path, topicId);
@@ -73,7 +73,7 @@ public final class PartitionMetadataFile {
         } else if (id != null && known && !id.equals(topicId) && !id.equals(Uuid.ZERO)) {
             throw new CorruptLogException("'" + path + "' names topic id " + id + ", but this was the directory of "
                     + topicId + ": the file is damaged, or the directory is that of another topic. Put back what"
-                    + " belongs here, or delete the directory to have it copied from another replica");
+                    + " belongs here. " + CorruptLogException.KEEP_FILES);
         }
     }
 }

@@ -57,8 +57,7 @@ public final class BatchHeader {
     public void requireEnd(int position, int end) throws CorruptLogException {
         if (position < end) {
             throw new CorruptLogException("'" + file.path() + "' is damaged at byte " + position
-                    + ": no batch begins there. Restore the file, or delete the partition's directory to have it"
-                    + " copied from another replica");
+                    + ": no batch begins there. " + CorruptLogException.REMEDY);
         }
     }
 

@@ -26,6 +26,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -548,5 +550,25 @@ class LogDirMovesTest {
             assertThat(moved.timestampAt(offset, view.logEndOffset()))
                     .isEqualTo(stayed.timestampAt(offset, view.logEndOffset()));
         }
+    }
+
+    @Test
+    void aLogWithGapsIsNotTakenForCorruptAfterItHasMoved() {
+        var machine = new Machine(1);
+        Consumer<Long> follow = offset -> {
+            var batch = batch("key", "at " + offset);
+            RecordBatch.at(batch).setBaseOffset(offset);
+            RecordBatch.at(batch).setPartitionLeaderEpoch(1);
+            machine.log().appendAsFollower(batch);
+        };
+        follow.accept(0L);
+        follow.accept(5L);
+        machine.finish(machine.begin(machine.log().logDir().equals(FIRST) ? SECOND : FIRST));
+        follow.accept(9L);
+
+        machine.storage.killProcess();
+        machine.dirs = machine.open(FIRST, SECOND);
+
+        assertThat(values(machine.log())).containsExactly("at 0", "at 5", "at 9");
     }
 }
