@@ -68,7 +68,8 @@ final class ShareCoordination {
                                 services.time(),
                                 base.timer(),
                                 base.background(),
-                                2 * config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS),
+                                Math.clamp(
+                                        2L * config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS), 0, Integer.MAX_VALUE),
                                 config.get(NetworkKeys.REQUEST_TIMEOUT_MS))));
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.common.time.Durations;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class DoomedSegments {
         var next = new Unnamed(
                 segment,
                 producers.letGoOfSnapshot(segment.baseOffset()),
-                nowMs + settings.config().fileDeleteDelayMs(),
+                Durations.afterMs(nowMs, settings.config().fileDeleteDelayMs()),
                 word);
         synchronized (this) {
             unnamed.add(next);
@@ -73,7 +74,8 @@ final class DoomedSegments {
     void addRenamed(LogSegment segment, boolean withSnapshot) throws IOException {
         home.namesChanged();
         var snapshot = withSnapshot ? producers.letGoOfSnapshot(segment.baseOffset()) : null;
-        long deleteAtMs = environment.time().milliseconds() + settings.config().fileDeleteDelayMs();
+        long deleteAtMs = Durations.afterMs(
+                environment.time().milliseconds(), settings.config().fileDeleteDelayMs());
         var next = new Named(segment, renamed(snapshot), deleteAtMs);
         synchronized (this) {
             named.add(next);

@@ -1,6 +1,7 @@
 package io.moldau.broker.audit;
 
 import io.moldau.broker.request.AccessEvents.Attempt;
+import io.moldau.common.time.Durations;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -59,6 +60,6 @@ final class RepeatedDenials {
     long waitMs(long nowMs) {
         return kinds.isEmpty()
                 ? -1
-                : Math.max(0, kinds.values().iterator().next().sinceMs() + intervalMs - nowMs);
+                : Math.max(0, Durations.afterMs(kinds.values().iterator().next().sinceMs(), intervalMs) - nowMs);
     }
 }

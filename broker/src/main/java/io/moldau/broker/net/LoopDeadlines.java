@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.delayed.DeadlineWheel;
 import io.moldau.broker.delayed.Deadlines;
+import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -41,7 +42,7 @@ final class LoopDeadlines implements Deadlines {
         if (wheel.size() == 0) {
             wheel.advanceTo(now); // nothing advanced it while it was empty
         }
-        long deadlineNanos = now + Math.max(0, delayNanos);
+        long deadlineNanos = now + Math.clamp(delayNanos, 0, Durations.LONGEST_NANOS);
         Deadline deadline = wheel.add(deadlineNanos, task);
         if (wakeUp == null || deadlineNanos + TICK_NANOS < wakeUpNanos) {
             arm(now);

@@ -1,5 +1,6 @@
 package io.moldau.broker.quota;
 
+import io.moldau.common.time.Durations;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class RateWindow {
     /// @param sampleNanos `quota.window.size.seconds`
     public RateWindow(int samples, long sampleNanos) {
         this.samples = samples;
-        this.sampleNanos = sampleNanos;
+        this.sampleNanos = Math.min(sampleNanos, Durations.LONGEST_NANOS / samples);
     }
 
     /// So much more was used; less than nothing takes back what was added before.

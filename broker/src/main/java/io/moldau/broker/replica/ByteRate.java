@@ -1,5 +1,7 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.time.Durations;
+
 /// How many bytes a second passed lately: what the latest samples hold, by the time since the first
 /// of them began, but at least by the length of one. Pure; not thread-safe.
 final class ByteRate {
@@ -18,7 +20,7 @@ final class ByteRate {
     /// @param sampleNanos length of each (`replication.quota.window.size.seconds`)
     ByteRate(int samples, long sampleNanos, long originNanos) {
         this.originNanos = originNanos;
-        this.sampleNanos = sampleNanos;
+        this.sampleNanos = Math.min(sampleNanos, Durations.LONGEST_NANOS / samples);
         this.numbers = new long[samples];
         this.bytes = new long[samples];
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.time.Durations;
+
 /// How far one follower is, as its fetches told the leader.
 ///
 /// Written inside the partition's mailbox. What others look at (log end, log start, broker epoch)
@@ -82,6 +84,7 @@ public final class FollowerPosition {
     }
 
     boolean isCaughtUp(long leaderEnd, long nowNanos, long maxLagNanos) {
-        return logEndOffset == leaderEnd || nowNanos - lastCaughtUpNanos <= maxLagNanos;
+        return logEndOffset == leaderEnd
+                || nowNanos - lastCaughtUpNanos <= Math.min(maxLagNanos, Durations.LONGEST_NANOS);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.sasl;
 
+import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -56,9 +57,9 @@ public final class TokenKeys {
     /// Fetches nothing yet: see [#fetch].
     public TokenKeys(Source source, long refreshMs, long retryMs, long retryMaxMs, Time time) {
         this.source = source;
-        this.refreshNanos = TimeUnit.MILLISECONDS.toNanos(refreshMs);
-        this.retryNanos = TimeUnit.MILLISECONDS.toNanos(retryMs);
-        this.retryMaxNanos = TimeUnit.MILLISECONDS.toNanos(retryMaxMs);
+        this.refreshNanos = Durations.nanos(refreshMs);
+        this.retryNanos = Durations.nanos(retryMs);
+        this.retryMaxNanos = Durations.nanos(retryMaxMs);
         this.time = time;
         this.nextNanos = time.nanoseconds();
         this.notBeforeNanos = nextNanos;

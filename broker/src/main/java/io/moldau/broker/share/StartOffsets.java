@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.replica.Partition;
 import io.moldau.log.TimestampAndOffset;
+import java.util.concurrent.TimeUnit;
 
 /// Where a group begins in a partition that it has never read.
 final class StartOffsets {
@@ -21,7 +22,7 @@ final class StartOffsets {
                 long end = partition.highWatermark();
                 TimestampAndOffset found = partition
                         .log()
-                        .offsetForTimestamp(Math.max(0, nowMs - by.age().toMillis()), end);
+                        .offsetForTimestamp(Math.max(0, nowMs - TimeUnit.MILLISECONDS.convert(by.age())), end);
                 yield found == null ? end : found.offset();
             }
         };

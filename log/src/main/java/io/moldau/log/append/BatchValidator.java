@@ -1,6 +1,7 @@
 package io.moldau.log.append;
 
 import io.moldau.common.Errors;
+import io.moldau.common.time.Durations;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.RecordBatch;
@@ -81,18 +82,13 @@ public final class BatchValidator {
     }
 
     private static boolean isAhead(RecordBatch batch, AppendRules rules, long nowMs) {
-        long latest = saturatedAdd(nowMs, rules.timestampAfterMaxMs());
+        long latest = Durations.plus(nowMs, rules.timestampAfterMaxMs());
         return batch.maxTimestamp() > latest || batch.baseTimestamp() > latest;
-    }
-
-    private static long saturatedAdd(long a, long b) {
-        long sum = a + b;
-        return b > 0 && sum < a ? Long.MAX_VALUE : sum;
     }
 
     private @Nullable Rejection validateRecords(RecordBatch batch, AppendRules rules, long nowMs, Object partition) {
         long earliest = rules.boundsOldTimestamps() ? nowMs - rules.timestampBeforeMaxMs() : Long.MIN_VALUE;
-        long latest = rules.boundsNewTimestamps() ? saturatedAdd(nowMs, rules.timestampAfterMaxMs()) : Long.MAX_VALUE;
+        long latest = rules.boundsNewTimestamps() ? Durations.plus(nowMs, rules.timestampAfterMaxMs()) : Long.MAX_VALUE;
         List<Rejection.RecordError> errors = new ArrayList<>(0);
         boolean timestampAtFault = false;
         cursor.open(batch, rules.limits());

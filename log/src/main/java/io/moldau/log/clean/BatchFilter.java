@@ -1,5 +1,6 @@
 package io.moldau.log.clean;
 
+import io.moldau.common.time.Durations;
 import io.moldau.log.producer.LastBatch;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
@@ -106,7 +107,8 @@ final class BatchFilter {
     }
 
     private boolean horizonIsOver(RecordBatch batch) {
-        return batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs;
+        // A negative horizon is a sum that overflowed in the program that wrote it, and means "never".
+        return batch.hasDeleteHorizon() && batch.baseTimestamp() >= 0 && batch.baseTimestamp() <= nowMs;
     }
 
     private boolean isLastOfProducer(RecordBatch batch) {
@@ -157,7 +159,7 @@ final class BatchFilter {
 
     private @Nullable Long horizon(RecordBatch batch, boolean newHorizon) {
         if (newHorizon) {
-            return nowMs + deleteRetentionMs;
+            return Durations.afterMs(nowMs, deleteRetentionMs);
         }
         return batch.hasDeleteHorizon() ? (Long) batch.baseTimestamp() : null;
     }

@@ -1,6 +1,7 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.space.SpaceLevel;
@@ -40,10 +41,10 @@ public final class LogMaintenance {
         this.time = time;
         this.dirs = dirs;
         this.config = config;
-        this.nextSaveMs = nowMs + config.checkpointIntervalMs();
-        this.nextOffsetCheckpointMs = nowMs + config.recoveryPointCheckpointIntervalMs();
+        this.nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
+        this.nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
         this.nextRetentionMs = nowMs + Math.min(30_000, config.retentionCheckIntervalMs());
-        this.nextProducerExpiryMs = nowMs + config.producerIdCheckIntervalMs();
+        this.nextProducerExpiryMs = Durations.afterMs(nowMs, config.producerIdCheckIntervalMs());
     }
 
     /// Does what is due.
@@ -56,20 +57,20 @@ public final class LogMaintenance {
             }
         }
         if (nowMs >= nextSaveMs) {
-            nextSaveMs = nowMs + config.checkpointIntervalMs();
+            nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
             attempt(dirs::saveChanged);
         }
         if (nowMs >= nextOffsetCheckpointMs) {
-            nextOffsetCheckpointMs = nowMs + config.recoveryPointCheckpointIntervalMs();
+            nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
             attempt(dirs::writeOffsetCheckpoints);
         }
         if (nowMs >= nextRetentionMs || nowMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {
-            nextRetentionMs = nowMs + config.retentionCheckIntervalMs();
+            nextRetentionMs = Durations.afterMs(nowMs, config.retentionCheckIntervalMs());
             nextPressedRetentionMs = nowMs + PRESSED_RETENTION_MS;
             attempt(() -> dirs.runRetention(nowMs));
         }
         if (nowMs >= nextProducerExpiryMs) {
-            nextProducerExpiryMs = nowMs + config.producerIdCheckIntervalMs();
+            nextProducerExpiryMs = Durations.afterMs(nowMs, config.producerIdCheckIntervalMs());
             dirs.logs().forEach(log -> log.expireProducers(nowMs));
         }
         deleteDoomed(nowMs);

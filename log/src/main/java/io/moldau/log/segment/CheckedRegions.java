@@ -1,5 +1,6 @@
 package io.moldau.log.segment;
 
+import io.moldau.common.time.Durations;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ public final class CheckedRegions {
         if (current.since == Long.MIN_VALUE) {
             current = new State(nowNanos, current.writtenFrom, size, current.regions);
         } else if (nowNanos - current.since > validNanos) {
-            boolean longAgo = nowNanos - current.since > 2 * validNanos;
+            boolean longAgo = nowNanos - current.since > Durations.plus(validNanos, validNanos);
             current = new State(nowNanos, longAgo ? size : current.sizeThen, size, NONE);
         }
         state = current;

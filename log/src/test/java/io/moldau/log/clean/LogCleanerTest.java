@@ -361,4 +361,37 @@ class LogCleanerTest {
         write("a", "2");
         assertThat(contents()).containsExactly("0:a=2");
     }
+
+    @Test
+    void theLongestDeleteRetentionKeepsTombstones() {
+        fixture.config(COMPACT.toBuilder().deleteRetentionMs(Long.MAX_VALUE).build());
+        long writtenMs = time.milliseconds();
+        write("a", "1");
+        write("a", null);
+        for (int i = 0; i < 3; i++) {
+            write("b", "2");
+            assertThat(clean()).isTrue();
+            time.advanceMillis(1_000);
+        }
+        assertThat(contents()).containsExactly("1:a=null", "4:b=2");
+        assertThat(LogFixture.records(log()).getFirst().timestamp()).isEqualTo(writtenMs);
+    }
+
+    @Test
+    void theLongestFileDeleteDelayKeepsReplacedSegments() {
+        fixture.config(COMPACT.toBuilder().fileDeleteDelayMs(Long.MAX_VALUE).build());
+        write("a", "1");
+        write("a", "2");
+        assertThat(clean()).isTrue();
+        log().advanceLogStartOffset(2);
+        log().deleteOldSegments(time.milliseconds());
+        long doomed = log().doomedBytes();
+
+        fixture.dirs().runMaintenance(time.milliseconds());
+
+        assertThat(log().doomedBytes()).isPositive().isEqualTo(doomed);
+        assertThat(log().hasDoomedFiles(Long.MAX_VALUE - 1))
+                .as("when the disk fills up")
+                .isTrue();
+    }
 }

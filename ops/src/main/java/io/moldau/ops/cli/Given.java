@@ -9,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /// Times and partitions as people give them. Functions.
 final class Given {
@@ -27,7 +28,7 @@ final class Given {
             if (text.startsWith("-")) {
                 String span = text.substring(1).toUpperCase(Locale.ROOT);
                 String iso = span.startsWith("P") ? span : span.endsWith("D") ? "P" + span : "PT" + span;
-                return nowMs - Duration.parse(iso).toMillis();
+                return Math.max(0, nowMs - TimeUnit.MILLISECONDS.convert(Duration.parse(iso)));
             }
             if (!text.contains("T")) {
                 return LocalDate.parse(text)
