@@ -85,10 +85,10 @@ class ReplicaInsideABatchIT {
             cluster.view().admin().createTopics(List.of(topic)).all().get();
         }
         try (var producer = TextClients.producer(cluster.bootstrap(), Map.of("linger.ms", 10_000))) {
-            producer.send(new ProducerRecord<>(BALLAST.topic(), "x".repeat(900_000)));
+            var _ = producer.send(new ProducerRecord<>(BALLAST.topic(), "x".repeat(900_000)));
             producer.flush();
             for (int i = 0; i < 10; i++) {
-                producer.send(new ProducerRecord<>(MOVED.topic(), "k", Integer.toString(i)));
+                var _ = producer.send(new ProducerRecord<>(MOVED.topic(), "k", Integer.toString(i)));
             }
             producer.flush();
         }

@@ -13,8 +13,7 @@ public interface Completion {
     /// The records are not in the log, or nobody knows (`REQUEST_TIMED_OUT`).
     ///
     /// After a timeout the records may still be committed or rejected. A completion that needs to know returns
-    itself
-    /// among the result's completions, and stays with the batch that timed out.
+    /// itself among the result's completions, and stays with the batch that timed out.
     CoordinatorResult onFailed(Errors error, long nowMs);
 
     /// Sends the response when the records are committed, and else what `failure` makes of the error.
