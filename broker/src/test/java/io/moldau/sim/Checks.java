@@ -73,6 +73,10 @@ final class Checks {
 
     private void look(SimulatedNode node, SimulatedNode.Broker broker) {
         metadata.look(node, broker);
+        if (cluster.operator() != null) {
+            // An operator can destroy committed records, which the checkers below rule out.
+            return;
+        }
         for (Partition partition : broker.partitions().onlinePartitions()) {
             Watched it = watched.get(partition);
             boolean first = it == null;
@@ -112,7 +116,12 @@ final class Checks {
 
     void acknowledged(
             TopicIdPartition partition, int leader, int producer, int firstSequence, int count, long baseOffset) {
-        commits.acknowledged(partition, leader, producer, firstSequence, count, baseOffset);
+        Operator operator = cluster.operator();
+        if (operator != null) {
+            operator.survival().acknowledged(partition, producer, firstSequence, count);
+        } else {
+            commits.acknowledged(partition, leader, producer, firstSequence, count, baseOffset);
+        }
     }
 
     void consumed(TopicIdPartition partition, long expected, long offset, long content) {

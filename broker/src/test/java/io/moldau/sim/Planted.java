@@ -13,6 +13,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +125,18 @@ public final class Planted {
 
     public static boolean endsAnything(Object transactions, RecordBatch batch, @Nullable EndTransactionMarker marker) {
         return true;
+    }
+
+    public static int lastKnownLeader(Object logs, List<Integer> replicas, int lastKnownLeader, IntPredicate mayLead) {
+        return lastKnownLeader >= 0 && mayLead.test(lastKnownLeader) ? lastKnownLeader : -1;
+    }
+
+    public static boolean hasItsFiles(Object run, int brokerId, Object topicId, int partitionId, Object partition) {
+        return false;
+    }
+
+    public static Object unguarded(Object replication, Object guard) {
+        return replication;
     }
 
     private static Field field(Object of, String name) throws NoSuchFieldException {

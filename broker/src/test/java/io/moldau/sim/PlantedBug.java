@@ -143,7 +143,27 @@ enum PlantedBug {
             "",
             "io/moldau/log/clean/CleanedTransactions",
             "endsEmptyTransaction",
-            "endsAnything"));
+            "endsAnything")),
+    /// The last known leader is elected whatever is left of its log, and its followers truncate without keeping a copy.
+    EMPTY_LAST_LEADER_ELECTED(
+            new Swap(
+                    "io/moldau/metadata/partition/PartitionChange",
+                    "",
+                    "io/moldau/metadata/partition/ReportedLogs",
+                    "bestKnown",
+                    "lastKnownLeader"),
+            new Swap(
+                    "io/moldau/metadata/controller/op/LeaderUpdates",
+                    "",
+                    "io/moldau/metadata/controller/op/PreviousRun",
+                    "lacksFiles",
+                    "hasItsFiles"),
+            new Swap(
+                    "io/moldau/sim/SimulatedNode$Process",
+                    "",
+                    "io/moldau/broker/replica/Replication",
+                    "withTruncationGuard",
+                    "unguarded"));
 
     /// One kind of call.
     ///

@@ -30,7 +30,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 11L),
-            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 25L));
+            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 25L),
+            Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 3));
 
     @TempDir
     Path scratch;
@@ -41,7 +42,8 @@ class PlantedBugsTest {
         var loader = new PlantedClassLoader(bug);
         LongFunction<@Nullable String> run = run(loader);
         String found = run.apply(QUICK.getOrDefault(bug, 0L));
-        long seed = Long.getLong("moldau.seed", 0);
+        long seed = Long.getLong(
+                "moldau.seed", QUICK.getOrDefault(bug, 0L) >= Operator.FIRST_SEED ? Operator.FIRST_SEED : 0);
         for (int tried = 0; found == null && tried < MOST_SEEDS; tried++) {
             found = run.apply(seed++);
         }

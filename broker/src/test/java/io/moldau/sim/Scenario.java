@@ -100,6 +100,25 @@ record Scenario(
                 random.nextInt(3) > 0);
     }
 
+    /// The same cluster with producers only, and no faults but an [Operator]'s.
+    Scenario forOperator() {
+        return new Scenario(
+                controllers,
+                brokers,
+                combined,
+                topics,
+                partitions,
+                forcing,
+                losesPower,
+                0,
+                0,
+                segmentBytes,
+                metadataTail,
+                0,
+                0,
+                false);
+    }
+
     boolean syncs() {
         return forcing != Forcing.NOTHING;
     }

@@ -48,6 +48,7 @@ final class SimulatedCluster {
     private final List<SimulatedMember> members = new ArrayList<>();
     private final List<SimulatedTransactor> transactors = new ArrayList<>();
     private final Nemesis nemesis;
+    private final @Nullable Operator operator;
     private boolean quorumScheduled;
     private @Nullable SimulationFailure failure;
 
@@ -59,7 +60,8 @@ final class SimulatedCluster {
         this.log = new EventLog(lines);
         this.scheduler = new Scheduler(seed, log);
         this.random = scheduler.split();
-        this.scenario = Scenario.draw(scheduler.split());
+        Scenario drawn = Scenario.draw(scheduler.split());
+        this.scenario = seed >= Operator.FIRST_SEED ? drawn.forOperator() : drawn;
         this.quorum = new SimulatedQuorum.Group(
                 scenario.controllers(), scheduler.split(), AppliedMetadata.TAIL_BYTES, scenario.metadataTail());
         this.network = new SimulatedNetwork(scheduler, id -> id < nodes().size() ? node(id).process() : null);
@@ -69,6 +71,7 @@ final class SimulatedCluster {
         }
         this.admin = new SimulatedAdmin(this);
         this.nemesis = new Nemesis(this);
+        this.operator = seed >= Operator.FIRST_SEED ? new Operator(this) : null;
         log.note(null, "scenario", scenario.toString(), seed);
     }
 
@@ -96,6 +99,12 @@ final class SimulatedCluster {
 
     Checks checks() {
         return checks;
+    }
+
+    /// Null unless this seed has the operator's faults.
+    @Nullable
+    Operator operator() {
+        return operator;
     }
 
     SimulatedAdmin admin() {
@@ -153,6 +162,10 @@ final class SimulatedCluster {
         }
     }
 
+    void pauseProducers(int seconds) {
+        producers.forEach(it -> it.pauseUntil(scheduler.now() + TimeUnit.SECONDS.toNanos(seconds)));
+    }
+
     /// A node ended in order.
     void nodeStopped(SimulatedNode node) {
         log.note(node, "stopped", "");
@@ -171,6 +184,10 @@ final class SimulatedCluster {
         admin.start();
         createTopics();
         startClients();
+        if (operator != null) {
+            runWith(operator);
+            return;
+        }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
         nemesis.stop();
@@ -185,6 +202,22 @@ final class SimulatedCluster {
                     "not well " + RECOVERY_SECONDS + " s after the trouble ended: " + complaint(), null));
         }
         checks.finalLook(checks.metadata().image());
+        check();
+    }
+
+    /// After an operator's faults the cluster may refuse to serve, but not without raising a hazard.
+    private void runWith(Operator faults) {
+        advance(5, () -> false);
+        for (int round = faults.rounds(); round > 0; round--) {
+            advance(faults.fault(), () -> false);
+            faults.startAll();
+        }
+        advance(4, () -> false);
+        producers.forEach(SimulatedProducer::stopMakingRecords);
+        if (!advance(RECOVERY_SECONDS / 2, () -> faults.refusal() == null) && !faults.isHazardRaised()) {
+            fail("no hazard is raised, yet " + faults.refusal(), null);
+        }
+        faults.survival().finalLook();
         check();
     }
 
@@ -304,6 +337,9 @@ final class SimulatedCluster {
                 partitions.forEach(producer::use);
                 producers.add(producer);
                 producer.start();
+            }
+            if (operator != null) {
+                return;
             }
             for (TopicIdPartition partition : partitions) {
                 var consumer = new SimulatedConsumer(this, number, partition, false);

@@ -107,7 +107,7 @@ final class SimulatedNode extends Machine {
             FeaturesImage.TRANSACTION_VERSION, (short) 2);
 
     private static final long MAX_LAG_MS = 1_500;
-    private static final Path DISK = Path.of("/disk");
+    static final Path DISK = Path.of("/disk");
     private static final int PORT = 9092;
     private static final int REQUEST_TIMEOUT_MS = 2_000;
 
@@ -557,6 +557,10 @@ final class SimulatedNode extends Machine {
                             .setMinLevel(0)
                             .setMaxLevel(2))
                     .build();
+        }
+
+        Hazards hazards() {
+            return hazards;
         }
 
         SimulatedNode node() {

@@ -246,7 +246,9 @@ final class SimulatedProducer extends SimulatedClient {
                     KAFKA_STORAGE_ERROR -> {}
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
                 // One that leads no more does not know what followed.
-                if (batch.sentFirst && cluster().checks().leads(leader, lane.partition)) {
+                if (batch.sentFirst
+                        && cluster().operator() == null
+                        && cluster().checks().leads(leader, lane.partition)) {
                     cluster()
                             .fail(
                                     "a producer that sent everything in order is out of order in "

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long SEEDS = 100;
+    private static final long OPERATOR_SEEDS = 20;
 
     /// Each seed runs on one thread; so many of them at a time.
     private static final int THREADS = 2;
@@ -38,8 +39,17 @@ class SimulationTest {
             cluster(one).run();
             return;
         }
-        var next = new AtomicLong();
-        long end = Long.getLong("moldau.seeds", SEEDS);
+        assertHold(0, Long.getLong("moldau.seeds", SEEDS));
+    }
+
+    @Test
+    void everySeedWithAnOperatorHolds() throws Exception {
+        assertHold(Operator.FIRST_SEED, Long.getLong("moldau.operator.seeds", OPERATOR_SEEDS));
+    }
+
+    private void assertHold(long first, long count) throws Exception {
+        var next = new AtomicLong(first);
+        long end = first + count;
         Map<Long, String> failed = new TreeMap<>();
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
             List<Callable<Map<Long, String>>> runs = IntStream.range(0, THREADS)

@@ -1,0 +1,69 @@
+package io.moldau.sim;
+
+import io.moldau.common.TopicIdPartition;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The rule under an operator's faults: a record that was acknowledged and is still on some disk is never destroyed by
+/// Moldau. It reads the segment files themselves, so a log that was set aside counts as kept.
+final class SurvivalChecker {
+
+    /// A producer's record, wherever it is stored.
+    private record Stored(String partition, long content) {}
+
+    private final SimulatedCluster cluster;
+    private final List<Stored> acknowledged = new ArrayList<>();
+    private final Set<Stored> destroyedByFaults = new HashSet<>();
+
+    SurvivalChecker(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void acknowledged(TopicIdPartition partition, int producer, int firstSequence, int count) {
+        for (int i = 0; i < count; i++) {
+            acknowledged.add(new Stored(
+                    partition.topicPartition().toString(), new Payload(producer, firstSequence + i).packed()));
+        }
+    }
+
+    /// Runs a fault. The records whose last copy it destroys are not Moldau's loss.
+    void around(Runnable fault) {
+        Set<Stored> before = check();
+        fault.run();
+        before.removeAll(onDisks());
+        destroyedByFaults.addAll(before);
+    }
+
+    void finalLook() {
+        check();
+        if (acknowledged.isEmpty()) {
+            cluster.fail("no record was acknowledged, so the run shows nothing", null);
+        }
+    }
+
+    private Set<Stored> check() {
+        Set<Stored> stored = onDisks();
+        acknowledged.stream()
+                .filter(it -> !stored.contains(it) && !destroyedByFaults.contains(it))
+                .findFirst()
+                .ifPresent(it -> cluster.fail("the last copy of an acknowledged record was destroyed: " + it, null));
+        return stored;
+    }
+
+    private Set<Stored> onDisks() {
+        Set<Stored> stored = new HashSet<>();
+        for (SimulatedNode node : cluster.nodes()) {
+            DiskCopy.of(node.disk()).files().forEach((path, bytes) -> {
+                String folder = path.getName(1).toString();
+                if (path.toString().endsWith(".log") && folder.startsWith("topic-") && !folder.endsWith("-delete")) {
+                    String partition = folder.replaceFirst("\\..*", "");
+                    Records.each(ByteBuffer.wrap(bytes), it -> stored.add(new Stored(partition, it.content())));
+                }
+            });
+        }
+        return stored;
+    }
+}
