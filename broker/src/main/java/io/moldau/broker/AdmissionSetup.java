@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.metadata.MetadataQuorumConfig;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.AdmissionSettings;
@@ -54,6 +55,9 @@ final class AdmissionSetup {
             // One whose disk has failed is taken offline later; it must not stop the start here.
             if (Files.isDirectory(logDir) && Files.isReadable(logDir) && holdsPartitions(logDir)) {
                 return "its log directory " + logDir + " holds partitions";
+            }
+            if (Files.exists(logDir.resolve(PositionFile.NAME))) {
+                return "its log directory " + logDir + " has seen the metadata of a cluster";
             }
         }
         return "";

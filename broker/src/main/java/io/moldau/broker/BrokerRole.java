@@ -17,6 +17,7 @@ import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.DirectoryEvidence;
+import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.RegistrationGate;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.HungUpBrokers;
@@ -27,6 +28,7 @@ import io.moldau.broker.net.PooledMemory;
 import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderlessReplicas;
 import io.moldau.broker.replica.RecoveryGate;
+import io.moldau.broker.replica.StrayReport;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestRouter;
@@ -136,6 +138,7 @@ final class BrokerRole {
                 lifecycle,
                 services.time());
         registrar.addToHeartbeats(evidence::addTo);
+        registrar.keepTryingWhile(services.hazards()::awaitsOperator);
         var _ = registrar
                 .expelled()
                 .thenAccept(reason -> services.faults().handle("broker registration", new StartException(reason)));
@@ -245,6 +248,8 @@ final class BrokerRole {
     }
 
     private void follow(DataDirectories directories, NettyServer server) {
+        // Opened before the loader, so that it is closed after it.
+        PositionWriter position = base.metadata().positionWriter(directories, base.background());
         ThreadEventLoop loop = base.metadata().loop();
         base.closings().add("recovery of logs", logDirs.recovery()::stop);
         CordonedDirectories cordoned = new CordonedDirectories(directoryIds, base.resolver(), logDirs, registrar);
@@ -253,7 +258,8 @@ final class BrokerRole {
         behindTheGate.add(evidence);
         // Before new replicas are placed.
         behindTheGate.add(cordoned);
-        behindTheGate.addAll(replicas.publishers(base.resolver()));
+        behindTheGate.addAll(
+                replicas.publishers(base.resolver(), base.metadata().seen()));
         var leaderless =
                 new LeaderlessReplicas(replicas.partitions(), logDirs, base.hazards(), registrar::heartbeatNow);
         registrar.addToHeartbeats(leaderless::addTo);
@@ -268,7 +274,7 @@ final class BrokerRole {
                         List.of(
                                 base.cache(),
                                 base.logins().revocations(base.listeners().servers()),
-                                new RegistrationGate(config.nodeId(), incarnation, List.of(gate)),
+                                new RegistrationGate(config.nodeId(), incarnation, List.of(gate, position)),
                                 registrar,
                                 base.tls(),
                                 new DynamicConnectionLimits(config, settings, server, base.background()),
@@ -430,11 +436,13 @@ final class BrokerRole {
     }
 
     private void startMaintenance(CleanerThreads cleaner) {
+        StrayReport strays = new StrayReport(logDirs, services.hazards());
         ScheduledExecutorService maintenance = NodeThreads.scheduler("moldau-maintenance");
         maintenance.scheduleWithFixedDelay(
                 () -> {
                     try {
                         logDirs.runMaintenance(services.time().milliseconds());
+                        strays.refresh();
                         if (config.get(LogKeys.LOG_CLEANER_ENABLE)) {
                             cleaner.adjust();
                         }

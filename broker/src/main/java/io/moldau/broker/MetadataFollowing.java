@@ -3,6 +3,8 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.PositionWriter;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.event.ThreadEventLoop;
@@ -11,6 +13,7 @@ import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Has a node follow the metadata, and tells its parts of every change. Any thread may ask how far it is.
@@ -20,6 +23,7 @@ final class MetadataFollowing {
     private final NodeServices services;
     private final AccessControl access;
     private final Controllers controllers;
+    private final SeenMetadata seen;
     private final Closings closings;
     private volatile @Nullable MetadataFetcher fetcher;
 
@@ -28,7 +32,9 @@ final class MetadataFollowing {
             NodeServices services,
             AccessControl access,
             Controllers controllers,
+            SeenMetadata seen,
             Closings closings) {
+        this.seen = seen;
         this.config = config;
         this.services = services;
         this.access = access;
@@ -40,6 +46,18 @@ final class MetadataFollowing {
     ThreadEventLoop loop() {
         return closings.opened(
                 "metadata loader", new ThreadEventLoop("metadata-loader", services.time(), services.faults()));
+    }
+
+    SeenMetadata seen() {
+        return seen;
+    }
+
+    /// The publisher that stores in the directories how far the node has seen the metadata.
+    PositionWriter positionWriter(DataDirectories directories, Executor background) {
+        return closings.opened(
+                "metadata position",
+                new PositionWriter(
+                        seen, services.storage(), directories.directoryIds().keySet(), background));
     }
 
     /// Begins to follow.
@@ -66,7 +84,9 @@ final class MetadataFollowing {
                         loader,
                         directories.directoryIds().keySet().iterator().next().resolve("metadata-snapshot.tmp"),
                         loop,
-                        services.time()));
+                        services.time(),
+                        seen::position,
+                        services.hazards()));
         fetcher = begun;
         begun.start();
     }

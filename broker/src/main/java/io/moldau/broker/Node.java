@@ -5,6 +5,9 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.KafkaDirectories;
+import io.moldau.broker.lifecycle.PositionWriter;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.NettyServer;
@@ -93,6 +96,10 @@ public final class Node implements AutoCloseable {
     private void startAll() throws IOException {
         config.withoutEffect()
                 .forEach((key, reason) -> LOG.info("setting without effect key={} reason=\"{}\"", key, reason));
+        List<String> foreign = KafkaDirectories.findings(services.storage(), config.dataDirs());
+        if (!foreign.isEmpty()) {
+            throw new StartException(String.join(" ", foreign));
+        }
         ControllerSeeds seeds = new ControllerSeeds(config);
         CompletableFuture<DataDirectories> opened = new CompletableFuture<>();
         ConfigResolver resolver = new ConfigResolver(config);
@@ -111,12 +118,13 @@ public final class Node implements AutoCloseable {
         String known;
         NodeBase base;
         try {
+            SeenMetadata seen = SeenMetadata.read(services.storage(), config.dataDirs());
             // Where nobody has to be asked the quorum elects itself while the rest is put together.
             known = identity.known();
             if (known != null) {
                 opened.complete(openDirectories(known));
             }
-            base = NodeBase.open(config, settings, services, access, resolver, seeds, controller, closings);
+            base = NodeBase.open(config, settings, services, access, resolver, seeds, controller, seen, closings);
             if (controller != null) {
                 listen(controller, base);
             }
@@ -185,12 +193,14 @@ public final class Node implements AutoCloseable {
             CompletableFuture<Void> ready = broker.start(directories);
             return new Running(directories, base, base.listeners().bound(), ready, controller, broker);
         }
+        PositionWriter position = base.metadata().positionWriter(directories, base.background());
         base.metadata()
                 .start(
                         directories,
                         base.metadata().loop(),
                         List.of(
                                 base.cache(),
+                                position,
                                 base.tls(),
                                 new DynamicConnectionLimits(
                                         config,

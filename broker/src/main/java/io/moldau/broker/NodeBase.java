@@ -4,6 +4,7 @@ import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.SaslKeys;
 import io.moldau.broker.controller.Controllers;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NetworkConfig;
@@ -48,6 +49,7 @@ record NodeBase(
             ConfigResolver resolver,
             ControllerSeeds seeds,
             @Nullable ControllerRole controller,
+            SeenMetadata seen,
             Closings closings) {
         Time time = services.time();
         NodeThreads threads = new NodeThreads(closings);
@@ -67,7 +69,9 @@ record NodeBase(
                         peers.controllers(),
                         time,
                         timer,
-                        services.random()));
+                        services.random(),
+                        seen::position,
+                        services.hazards()));
         Logins logins = new Logins(config, services, cache::image, background);
         AdminApis admin = new AdminApis(
                 config.nodeId(),
@@ -92,7 +96,7 @@ record NodeBase(
                 new NodeListeners(config, settings, tls),
                 controllers,
                 cache,
-                new MetadataFollowing(config, services, access, controllers, closings),
+                new MetadataFollowing(config, services, access, controllers, seen, closings),
                 logins,
                 access,
                 admin,

@@ -7,6 +7,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.QuotaKeys;
 import io.moldau.broker.config.ReplicationKeys;
 import io.moldau.broker.config.TopicConfigKeys;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.replica.AlterPartitionSender;
@@ -264,9 +265,9 @@ final class Replicas implements AutoCloseable {
 
     /// Who of the replicas must hear of new metadata, in this order. Not before the metadata is that of this
     /// process's own registration.
-    List<MetadataPublisher> publishers(ConfigResolver resolver) {
+    List<MetadataPublisher> publishers(ConfigResolver resolver, SeenMetadata seen) {
         return List.of(
-                new StrayLogs(config.nodeId(), services.logs()),
+                new StrayLogs(config.nodeId(), services.logs(), seen::vouchesFor),
                 new PartitionChangesPublisher(
                         partitions, (image, topic) -> topicSettings(resolver, topic, image.configs())),
                 assignments,

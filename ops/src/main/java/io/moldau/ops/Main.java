@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 
 /// Where a node's process begins and ends. The launcher `bin/moldau` calls it.
 ///
@@ -40,7 +41,7 @@ public final class Main {
             // SIGTERM, SIGINT and System.exit all come by here.
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("moldau-stop").unstarted(() -> stop(node)));
-            node.node().awaitReady(READY_TIMEOUT);
+            awaitReady(node);
             System.out.println(Announcement.of(node.node(), node.adminUrl(), version(), NodeSettings.dataOf(settings)));
             var _ = node.dialItself();
             // Until a signal ends the process.
@@ -49,6 +50,23 @@ public final class Main {
             refuse(Objects.requireNonNullElse(e.getMessage(), e.toString()), WRONG_USE);
         } catch (StartException e) {
             refuse(Objects.requireNonNullElse(e.getMessage(), e.toString()), CANNOT_START);
+        }
+    }
+
+    private static void awaitReady(AdministeredNode node) throws InterruptedException {
+        // One more period after the operator has acted, so that the node has the usual time to become ready.
+        boolean waitedForOperator = false;
+        while (true) {
+            try {
+                node.node().awaitReady(READY_TIMEOUT);
+                return;
+            } catch (StartException e) {
+                boolean waitsForOperator = node.hazards().awaitsOperator();
+                if (!(e.getCause() instanceof TimeoutException) || !(waitsForOperator || waitedForOperator)) {
+                    throw e;
+                }
+                waitedForOperator = waitsForOperator;
+            }
         }
     }
 

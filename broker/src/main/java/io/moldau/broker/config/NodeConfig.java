@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a node's settings come to, checked as a whole. Immutable; reads no file and opens no socket.
@@ -245,6 +246,15 @@ public final class NodeConfig {
     public Path metadataLogDir() {
         @Nullable String dir = values.find(ClusterKeys.METADATA_LOG_DIR);
         return dir == null ? logDirs.getFirst() : path(ClusterKeys.METADATA_LOG_DIR, dir);
+    }
+
+    /// Every directory that the node writes to: its log directories, and that of the metadata if it is a controller.
+    public List<Path> dataDirs() {
+        return isController()
+                ? Stream.concat(logDirs.stream(), Stream.of(metadataLogDir()))
+                        .distinct()
+                        .toList()
+                : logDirs;
     }
 
     public @Nullable String rack() {

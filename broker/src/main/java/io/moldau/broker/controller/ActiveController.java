@@ -20,6 +20,8 @@ import io.moldau.metadata.message.FetchSnapshotResponse;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -55,22 +57,26 @@ final class ActiveController implements NodeToController {
 
     @Override
     public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return ask(deadline(), controller -> controller.register(request));
+        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
+        return ask(deadline(), controller -> controller.register(stamped));
     }
 
     @Override
     public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return ask(deadline(), controller -> controller.heartbeat(request));
+        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
+        return ask(deadline(), controller -> controller.heartbeat(stamped));
     }
 
     @Override
     public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return ask(deadline(), controller -> controller.alterPartition(request));
+        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
+        return ask(deadline(), controller -> controller.alterPartition(stamped));
     }
 
     @Override
     public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return ask(deadline(), controller -> controller.allocateProducerIds(request));
+        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
+        return ask(deadline(), controller -> controller.allocateProducerIds(stamped));
     }
 
     @Override
@@ -85,7 +91,7 @@ final class ActiveController implements NodeToController {
 
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
-        return ask(context.deadlineNanos(), controller -> controller.forward(context, request));
+        return ask(context.deadlineNanos(), controller -> controller.forward(context, request, controllers.seen()));
     }
 
     private long deadline() {
@@ -103,6 +109,7 @@ final class ActiveController implements NodeToController {
         private final long deadlineNanos;
         private final Function<NodeToController, CompletableFuture<T>> request;
         final CompletableFuture<T> answer = new CompletableFuture<>();
+        private final Set<ControllerAddress> ofOtherCluster = new HashSet<>();
         private long pauseNanos = FIRST_PAUSE_NANOS;
 
         Question(long deadlineNanos, Function<NodeToController, CompletableFuture<T>> request) {
@@ -124,7 +131,8 @@ final class ActiveController implements NodeToController {
         private void failed(Chosen chosen, Throwable failure) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            if (!(cause instanceof ApiException api) || !isWorthAnotherTry(api.error())) {
+            if (!(cause instanceof ApiException api)
+                    || !(isWorthAnotherTry(api.error()) || othersMayBeOurs(chosen, api))) {
                 answer.completeExceptionally(cause);
                 return;
             }
@@ -144,6 +152,15 @@ final class ActiveController implements NodeToController {
                     chosen.address().id(),
                     api.error());
             timer.schedule(now + pause, this::ask);
+        }
+
+        /// That the node belongs to another cluster is final only when every controller says so.
+        private boolean othersMayBeOurs(Chosen chosen, ApiException failure) {
+            if (failure.error() != Errors.INCONSISTENT_CLUSTER_ID) {
+                return false;
+            }
+            ofOtherCluster.add(chosen.address());
+            return !ofOtherCluster.containsAll(controllers.all());
         }
     }
 

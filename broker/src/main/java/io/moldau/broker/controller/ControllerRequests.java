@@ -14,6 +14,7 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AlterPartitionRequest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
@@ -171,12 +172,13 @@ public final class ControllerRequests implements NodeRequestHandler {
                 forwarded.getClientAddress(),
                 version,
                 time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(forwarded.getTimeoutMs()));
-        return local.forward(context, message).thenApply(response -> {
-            var body = new ByteBufferWritable(256);
-            response.write(body, version);
-            return ForwardResponse.newBuilder()
-                    .setBody(UnsafeByteOperations.unsafeWrap(body.toByteBuffer()))
-                    .build();
-        });
+        return local.forward(context, message, MetadataPosition.from(forwarded.getSeen()))
+                .thenApply(response -> {
+                    var body = new ByteBufferWritable(256);
+                    response.write(body, version);
+                    return ForwardResponse.newBuilder()
+                            .setBody(UnsafeByteOperations.unsafeWrap(body.toByteBuffer()))
+                            .build();
+                });
     }
 }

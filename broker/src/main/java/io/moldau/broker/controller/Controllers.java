@@ -1,10 +1,13 @@
 package io.moldau.broker.controller;
 
 import io.moldau.broker.peer.PeerClients;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.NodeToController;
+import io.moldau.metadata.image.MetadataPosition;
+import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchMetadataResponse;
 import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.metadata.quorum.Voter;
@@ -28,6 +31,8 @@ public final class Controllers implements AutoCloseable {
     private final ActiveController active;
     private final MetadataSources metadata;
     private final Map<ControllerAddress, RemoteController> remotes = new HashMap<>();
+    private final Supplier<MetadataPosition> seen;
+    private final ForeignControllers foreign;
     private boolean closed;
 
     /// The controller in this process.
@@ -35,10 +40,7 @@ public final class Controllers implements AutoCloseable {
     /// @param state what it knows of the quorum; null as long as it is starting
     public record Local(int nodeId, NodeToController channel, Supplier<@Nullable QuorumState> state) {}
 
-    /// @param local null on a node that is no controller
-    /// @param voters as `controller.quorum.voters` names them
-    /// @param bootstrap as `controller.quorum.bootstrap.servers` names them, without this node
-    /// @param timer for pauses between two attempts
+    /// For a node that stores no metadata position and reports no hazards.
     public Controllers(
             @Nullable Local local,
             List<ControllerAddress> voters,
@@ -47,6 +49,26 @@ public final class Controllers implements AutoCloseable {
             Time time,
             Timer timer,
             RandomGenerator random) {
+        this(local, voters, bootstrap, peers, time, timer, random, () -> MetadataPosition.NONE, new Hazards());
+    }
+
+    /// @param local null on a node that is no controller
+    /// @param voters as `controller.quorum.voters` names them
+    /// @param bootstrap as `controller.quorum.bootstrap.servers` names them, without this node
+    /// @param timer for pauses between two attempts
+    /// @param seen goes with every request, so that a controller with other metadata refuses it
+    public Controllers(
+            @Nullable Local local,
+            List<ControllerAddress> voters,
+            List<ControllerAddress> bootstrap,
+            PeerClients peers,
+            Time time,
+            Timer timer,
+            RandomGenerator random,
+            Supplier<MetadataPosition> seen,
+            Hazards hazards) {
+        this.seen = seen;
+        this.foreign = new ForeignControllers(hazards, time, timer);
         this.local = local;
         this.localAddress = local == null ? null : new ControllerAddress(local.nodeId(), "", 0);
         this.directory = new ControllerDirectory(localAddress, voters, bootstrap);
@@ -91,6 +113,21 @@ public final class Controllers implements AutoCloseable {
 
     void badForMetadata(Chosen chosen) {
         directory.badForMetadata(chosen.address(), time.nanoseconds());
+    }
+
+    MetadataPosition seen() {
+        return seen.get();
+    }
+
+    List<ControllerAddress> all() {
+        return directory.all();
+    }
+
+    /// With no other controller to choose, the fetcher's hazard says all there is to say.
+    void refused(Chosen chosen, FetchMetadataRequest request) {
+        if (isChoice()) {
+            foreign.refused(chosen, request);
+        }
     }
 
     /// Whether there is more than one to choose from.
@@ -160,6 +197,7 @@ public final class Controllers implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        foreign.close();
         remotes.values().forEach(RemoteController::close);
         remotes.clear();
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.controller;
 
 import io.moldau.broker.controller.Controllers.Chosen;
 import io.moldau.metadata.channel.ControllerChannels;
+import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
@@ -59,7 +60,10 @@ final class MetadataSources implements ControllerChannels {
                             .build()
                     : request;
             return chosen.channel().fetchMetadata(bounded).whenComplete((response, failure) -> {
-                if (failure == null) {
+                if (failure == null && MetadataFetcher.isRefusal(response)) {
+                    // Its leader and its addresses are not this cluster's.
+                    controllers.refused(chosen, request);
+                } else if (failure == null) {
                     controllers.learned(response);
                     if (response.getLeaderId() < 0 && controllers.isChoice()) {
                         controllers.badForMetadata(chosen);

@@ -12,6 +12,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -169,6 +170,11 @@ final class RemoteController implements NodeToController, AutoCloseable {
 
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
+        return forward(context, request, MetadataPosition.NONE);
+    }
+
+    @Override
+    public CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
         ApiKey api = ApiKey.forId(request.apiKey());
         if (api == null) {
             throw new IllegalArgumentException("no request: " + request.getClass());
@@ -184,6 +190,7 @@ final class RemoteController implements NodeToController, AutoCloseable {
                 .setPrincipal(context.principal())
                 .setClientAddress(context.clientAddress())
                 .setTimeoutMs((int) Math.min(leftMs, Integer.MAX_VALUE))
+                .setSeen(seen.toRecord())
                 .setApiKey(api.id())
                 .setApiVersion(version)
                 .setBody(UnsafeByteOperations.unsafeWrap(body.toByteBuffer()));

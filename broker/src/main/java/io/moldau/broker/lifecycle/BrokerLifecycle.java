@@ -70,7 +70,7 @@ final class BrokerLifecycle {
     /// one should not wait.
     private boolean stale;
 
-    private final long registrationDeadline;
+    private long registrationDeadline;
     /// Until when the controller's permission to stop is waited for; after that it has fenced us anyway.
     private long leaveDeadline;
 
@@ -103,6 +103,11 @@ final class BrokerLifecycle {
         }
         state = leaving ? State.LEAVING : State.FENCED;
         return List.of(heartbeat());
+    }
+
+    /// The time for the first registration begins again.
+    void extendRegistration(long nowNanos) {
+        registrationDeadline = nowNanos + timing.registrationNanos();
     }
 
     /// The registration was refused or got no answer.

@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
 
     private final List<Consumer<BrokerHeartbeatRequest.Builder>> heartbeatParts = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> expelled = new CompletableFuture<>();
+    private volatile BooleanSupplier keepTrying = () -> false;
     private volatile long brokerEpoch = -1;
     private volatile boolean fenced = true;
     private @Nullable ScheduledFuture<?> wakeUp;
@@ -98,6 +100,11 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// Has `part` add to every heartbeat, on the executor's thread. It must not block.
     public void addToHeartbeats(Consumer<BrokerHeartbeatRequest.Builder> part) {
         heartbeatParts.add(part);
+    }
+
+    /// `initial.broker.registration.timeout.ms` does not run out while the condition holds.
+    public void keepTryingWhile(BooleanSupplier condition) {
+        keepTrying = condition;
     }
 
     /// Sends the next heartbeat without waiting for the interval.
@@ -252,6 +259,9 @@ public final class BrokerRegistrar implements MetadataPublisher {
         // Usual while the quorum elects; a node that starts alone is there before its controller is.
         var level = error == Errors.NOT_CONTROLLER ? Level.DEBUG : Level.INFO;
         LOG.atLevel(level).log("registration failed node={} error={} message=\"{}\"", brokerId, error, message);
+        if (keepTrying.getAsBoolean()) {
+            lifecycle.extendRegistration(time.nanoseconds());
+        }
         return lifecycle.onRegistrationFailed(error, message, time.nanoseconds());
     }
 

@@ -2,6 +2,7 @@ package io.moldau.broker.lifecycle;
 
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -65,6 +66,11 @@ public final class LateController implements NodeToController {
     @Override
     public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
         return controller.thenCompose(it -> it.fetchSnapshot(request));
+    }
+
+    @Override
+    public CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
+        return controller.thenCompose(it -> it.forward(context, request, seen));
     }
 
     @Override

@@ -23,7 +23,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
 
     static final String FILE_NAME = "meta.properties";
 
-    private static final String CHECKSUM = "#checksum=";
+    static final String CHECKSUM = "#checksum=";
 
     /// Reads the file of a directory; empty if the directory was never used.
     ///

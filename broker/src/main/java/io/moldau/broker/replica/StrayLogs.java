@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
@@ -12,6 +13,7 @@ import io.moldau.metadata.image.TopicsImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,27 +21,37 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the logs of topics that were deleted, or of replicas that were moved away, while this node was down.
+/// Finds the logs that the metadata does not assign to this node when it starts.
 ///
-/// Looks once, at the first metadata that is younger than this process's registration: what is not
-/// in it will never be again, since a topic's id is its own. A log that is still being checked
-/// after a crash is looked at when that is over. Such logs are deleted. Only where the metadata
-/// knows no topic at all, as after the loss of a quorum's data, they are set aside under a name
-/// that ends in `-stray`, for a person to look at. Runs on the metadata loader's thread, before the
-/// partitions are told what they are.
+/// Such a log is deleted only on positive evidence: the metadata lists its topic as deleted, or has moved the partition
+/// to other brokers and is known to be newer than the log. Every other one is set aside under a name that ends in
+/// `-stray` and kept; [StrayReport] reports those.
+///
+/// Looks once, at the first metadata that is younger than this process's registration. A log that is still being
+/// checked
+/// after a crash is looked at when that is over. Runs on the metadata loader's thread, before the partitions get their
+/// roles.
 public final class StrayLogs implements MetadataPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);
 
     private final int localId;
     private final LogDirs logs;
+    private final Predicate<Path> metadataIsNewer;
     private boolean looked;
-    private boolean keep;
     private Set<TopicPartition> unlooked = Set.of();
 
+    /// For a node that cannot tell whether the metadata is newer than its logs.
     public StrayLogs(int localId, LogDirs logs) {
+        this(localId, logs, _ -> false);
+    }
+
+    /// @param metadataIsNewer whether the metadata is known to contain all that the node had seen when it last used
+    ///     this log directory
+    public StrayLogs(int localId, LogDirs logs, Predicate<Path> metadataIsNewer) {
         this.localId = localId;
         this.logs = logs;
+        this.metadataIsNewer = metadataIsNewer;
     }
 
     @Override
@@ -58,12 +70,16 @@ public final class StrayLogs implements MetadataPublisher {
             strays = strays(newImage.topics(), it -> unlooked.contains(it) && !pending.contains(it));
             unlooked = pending;
         } else {
-            keep = newImage.topics().topics().isEmpty();
             strays = strays(newImage.topics(), it -> !pending.contains(it));
             unlooked = pending;
         }
         looked = true;
+        if (strays.isEmpty()) {
+            return;
+        }
+        Set<Uuid> deletedTopics = Set.copyOf(newImage.history().deletedTopics());
         for (PartitionLog log : strays) {
+            boolean keep = !deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage.topics());
             LOG.warn(
                     "{} a stray log partition={} topicId={} directory={}",
                     keep ? "Setting aside" : "Deleting",
@@ -76,10 +92,15 @@ public final class StrayLogs implements MetadataPublisher {
                 } else {
                     logs.delete(log.topicPartition());
                 }
-            } catch (StorageException e) {
+            } catch (StorageException | ApiException e) {
                 LOG.error("A stray log stays partition={}", log.topicPartition(), e);
             }
         }
+    }
+
+    private boolean wasMovedAway(PartitionLog log, TopicsImage topics) {
+        return topics.partition(log.topicId(), log.topicPartition().partition()) != null
+                && metadataIsNewer.test(log.logDir());
     }
 
     private List<PartitionLog> strays(TopicsImage topics, Predicate<TopicPartition> among) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.append.AppendOrigin;
@@ -17,11 +18,13 @@ import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,12 +93,74 @@ class StrayLogsTest {
     }
 
     @Test
-    void whatTheMetadataDoesNotGiveThisNodeGoes() throws IOException {
+    void aLogThatTheMetadataDoesNotKnowIsKeptAndReportedUntilItIsRemoved() throws IOException {
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        topic(delta, kept, "kept", 1);
+        topic(delta, moved, "moved", 1);
+        topic(delta, new Uuid(9, 9), "deleted", 1);
+        publish(new StrayLogs(1, logs, _ -> true), delta);
+        time.advanceMillis(Duration.ofDays(400).toMillis());
+        logs.runMaintenance(time.milliseconds());
+        logs.close();
+        logs = open();
+
+        var hazards = new Hazards();
+        var report = new StrayReport(logs, hazards);
+        report.refresh();
+        String stray = directories().getFirst();
+        assertThat(stray).startsWith("deleted-0.").endsWith("-stray");
+        assertThat(hazards.all())
+                .singleElement()
+                .satisfies(hazard -> assertThat(hazard.text()).contains(stray));
+
+        storage.deleteTree(DATA.resolve(stray));
+        time.advanceMillis(5_000);
+        report.refresh();
+        assertThat(hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aMoveIsNoEvidenceWhereTheMetadataMayBeOlderThanTheLog() {
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        topic(delta, moved, "moved", 2);
+        publish(new StrayLogs(1, logs, _ -> false), delta);
+        assertThat(directories()).hasSize(3).allMatch(name -> name.endsWith("-stray"));
+    }
+
+    @Test
+    void aLogOfAnotherTopicOfTheSameNameIsSetAside() {
+        write(new Uuid(9, 9), "kept");
+        assertThat(directories())
+                .filteredOn(name -> name.startsWith("kept-0."))
+                .singleElement()
+                .asString()
+                .endsWith("-stray");
+    }
+
+    @Test
+    void retentionWaitsForTheSettingsOfTheTopic() {
+        var partition = new TopicPartition("kept", 0);
+        time.advanceMillis(Duration.ofDays(30).toMillis());
+        logs.get(partition).setHighWatermark(1);
+        logs.runRetention(time.milliseconds());
+        assertThat(logs.get(partition).logStartOffset()).isZero();
+
+        logs.getOrCreate(new TopicIdPartition(kept, partition), LogConfig.DEFAULTS);
+        logs.runRetention(time.milliseconds());
+        assertThat(logs.get(partition).logStartOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void aDeletionOrAMoveThatTheMetadataAttestsDeletes() throws IOException {
         var delta = new MetadataDelta(MetadataImage.EMPTY);
         topic(delta, kept, "kept", 1);
         topic(delta, moved, "moved", 2);
+        topic(delta, deleted, "deleted", 1);
+        delta.replay(MetadataRecords.of(RemoveTopicRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(deleted))
+                .build()));
         topic(delta, new Uuid(9, 9), "deleted", 2); // made again under the same name, elsewhere
-        var strays = new StrayLogs(1, logs);
+        var strays = new StrayLogs(1, logs, _ -> true);
         publish(strays, delta);
         assertThat(logs.logs()).extracting(log -> log.topicPartition().topic()).containsExactly("kept");
         assertThat(directories())

@@ -590,6 +590,11 @@ final class LogDirectory implements LogJournal {
         return named(partition, "damaged" + HexFormat.of().toHexDigits(nowMs), STRAY_SUFFIX);
     }
 
+    /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.
+    static boolean isStray(String name) {
+        return name.endsWith(STRAY_SUFFIX) && !DAMAGED.matcher(name).matches() && !TruncatedCopies.isCopy(name);
+    }
+
     static boolean isDamagedCopyOf(Path path, TopicPartition partition) {
         var matcher = DAMAGED.matcher(String.valueOf(path.getFileName()));
         return matcher.matches() && matcher.group(1).equals(partition.toString());

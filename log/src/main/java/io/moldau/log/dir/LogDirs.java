@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogEnvironment;
@@ -52,6 +53,10 @@ public final class LogDirs implements AutoCloseable {
     private static final int CHECK_BYTES = 64 << 10;
     private static final int MOST_PREFERRED = 100_000;
 
+    /// Of a log that was found on disk, until its topic's settings arrive: neither retention nor compaction touch it.
+    private static final LogConfig UNCONFIGURED =
+            LogConfig.DEFAULTS.toBuilder().delete(false).compact(false).build();
+
     private record DoomedDirectory(Path path, LogDirectory owner, long deleteAtMs) {}
 
     private final LogEnvironment environment;
@@ -68,6 +73,7 @@ public final class LogDirs implements AutoCloseable {
     private RunMarks runMarks;
     private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
+    private final StrayFolders strayFolders;
     /// Where partitions are to be that are not here yet (KIP-113).
     private final Map<TopicPartition, Path> preferred;
 
@@ -82,6 +88,7 @@ public final class LogDirs implements AutoCloseable {
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
         this.recovery = new LogRecovery(Map.of(), 1, environment.time(), environment.metrics());
         this.runMarks = new RunMarks(storage, List.of());
+        this.strayFolders = new StrayFolders(storage, environment.time());
         this.moves = new LogDirMoves(new Directories(), environment);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
             @Override
@@ -99,7 +106,8 @@ public final class LogDirs implements AutoCloseable {
 
         @Override
         public void doom(Path path, LogDirectory owner, long delayMs) {
-            doomed.add(new DoomedDirectory(path, owner, environment.time().milliseconds() + delayMs));
+            doomed.add(new DoomedDirectory(
+                    path, owner, Durations.afterMs(environment.time().milliseconds(), delayMs)));
         }
     }
 
@@ -190,7 +198,7 @@ public final class LogDirs implements AutoCloseable {
             var log = new PartitionLog(
                     LogDirectory.identity(partition, summary),
                     directory.path(),
-                    LogConfig.DEFAULTS,
+                    UNCONFIGURED,
                     environment,
                     directory,
                     summary);
@@ -222,10 +230,32 @@ public final class LogDirs implements AutoCloseable {
                     earlier.logDir(),
                     later.logDir());
             logs.put(log.topicPartition(), later);
-            deleteFiles(earlier, 0);
+            if (isCoveredBy(earlier, later)) {
+                deleteFiles(earlier, 0);
+            } else {
+                setFilesAside(earlier);
+            }
             return true;
         } catch (IOException e) {
             LOG.error("Which of two directories has a partition is not known partition={}", log.topicPartition(), e);
+            return false;
+        }
+    }
+
+    /// The count of moves says which log is the later one only if nobody has attached an old disk since.
+    private boolean isCoveredBy(PartitionLog earlier, PartitionLog later) {
+        if (!storage.exists(earlier.directory())) {
+            return true;
+        }
+        try {
+            earlier.open();
+            later.open();
+            return earlier.topicId().equals(later.topicId())
+                    && earlier.logEndOffset() <= later.logEndOffset()
+                    && earlier.epochForOffset(earlier.logEndOffset() - 1)
+                            <= later.epochForOffset(later.logEndOffset() - 1);
+        } catch (StorageException | ApiException e) {
+            LOG.warn("Two logs of a partition cannot be compared partition={}", later.topicPartition(), e);
             return false;
         }
     }
@@ -288,7 +318,7 @@ public final class LogDirs implements AutoCloseable {
     }
 
     /// The partition's log; a new one gets no files before its first append. If there is one of another topic
-    /// with the same name, which was deleted while this node was down, it goes.
+    /// with the same name, it is set aside.
     ///
     /// @throws StorageException if the directory it is in, or every directory, is offline
     public PartitionLog getOrCreate(TopicIdPartition partition, LogConfig logConfig) {
@@ -302,11 +332,11 @@ public final class LogDirs implements AutoCloseable {
                 return existing;
             }
             LOG.warn(
-                    "Deleting the log of an earlier topic partition={} earlier={} now={}",
+                    "Setting aside the log of another topic of the same name partition={} earlier={} now={}",
                     partition.topicPartition(),
                     existing.topicId(),
                     partition.topicId());
-            delete(partition.topicPartition());
+            setAside(partition.topicPartition());
         }
         var made = logs.computeIfAbsent(partition.topicPartition(), key -> create(partition, logConfig));
         environment.watchList().add(partition.topicPartition());
@@ -416,8 +446,8 @@ public final class LogDirs implements AutoCloseable {
         var renamed =
                 log.renameForDeletion(LogDirectory.deletionName(log.topicPartition(), Uuid.random(config.random())));
         if (renamed != null) {
-            doomed.add(
-                    new DoomedDirectory(renamed, directory, environment.time().milliseconds() + delayMs));
+            doomed.add(new DoomedDirectory(
+                    renamed, directory, Durations.afterMs(environment.time().milliseconds(), delayMs)));
         }
     }
 
@@ -428,12 +458,30 @@ public final class LogDirs implements AutoCloseable {
             return;
         }
         moves.cancel(partition);
-        var directory = directoryAt(log.logDir());
-        if (!directory.isOnline()) {
+        try {
+            setFilesAside(log);
+        } catch (ApiException e) {
+            // A full disk: the folder keeps its name, so no other log may be created under it.
+            logs.putIfAbsent(partition, log);
+            throw e;
+        }
+    }
+
+    private void setFilesAside(PartitionLog log) {
+        if (!directoryAt(log.logDir()).isOnline()) {
             log.abandon();
             return;
         }
-        log.renameForDeletion(LogDirectory.strayName(partition, Uuid.random(config.random())));
+        log.renameForDeletion(LogDirectory.strayName(log.topicPartition(), Uuid.random(config.random())));
+        strayFolders.added(log.logDir());
+    }
+
+    /// The names of the logs that are set aside in each directory that is online. Reads the disk.
+    public Map<Path, List<String>> strays() {
+        return strayFolders.list(directories.stream()
+                .filter(LogDirectory::isOnline)
+                .map(LogDirectory::path)
+                .toList());
     }
 
     /// Forgets a partition whose log cannot be opened. Its files are kept under another name, for a person to look at,

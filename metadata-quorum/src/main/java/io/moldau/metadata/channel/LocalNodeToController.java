@@ -1,11 +1,13 @@
 package io.moldau.metadata.channel;
 
+import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.Controller;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -19,6 +21,7 @@ import io.moldau.metadata.message.FetchSnapshotResponse;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
@@ -42,12 +45,15 @@ import io.moldau.wire.message.UpdateFeaturesRequestData;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The controller in the same process: plain method calls. Answers NOT_CONTROLLER when another node's is active.
 public final class LocalNodeToController implements NodeToController {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final Uuid clusterId;
+    private final MetadataQuorum quorum;
     private final Controller controller;
     private final MetadataFetchService fetches;
     private final QuorumRequests quorumRequests;
@@ -56,6 +62,8 @@ public final class LocalNodeToController implements NodeToController {
     public LocalNodeToController(
             Uuid clusterId, MetadataQuorum quorum, Controller controller, MetadataFetchService fetches, Time time) {
         this.quorumRequests = new QuorumRequests(clusterId, quorum, controller, fetches, time);
+        this.clusterId = clusterId;
+        this.quorum = quorum;
         this.controller = controller;
         this.fetches = fetches;
         this.time = time;
@@ -67,22 +75,29 @@ public final class LocalNodeToController implements NodeToController {
 
     @Override
     public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return controller.registerBroker(context(), request);
+        // A broker of another cluster id gets the controller's own, final refusal.
+        boolean ours = MetadataRecords.uuid(request.getClusterId()).equals(clusterId);
+        return unlessRefused(
+                ours ? MetadataPosition.from(request.getSeen()) : MetadataPosition.NONE,
+                () -> controller.registerBroker(context(), request));
     }
 
     @Override
     public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return controller.brokerHeartbeat(context(), request);
+        return unlessRefused(
+                MetadataPosition.from(request.getSeen()), () -> controller.brokerHeartbeat(context(), request));
     }
 
     @Override
     public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return controller.alterPartition(context(), request);
+        return unlessRefused(
+                MetadataPosition.from(request.getSeen()), () -> controller.alterPartition(context(), request));
     }
 
     @Override
     public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return controller.allocateProducerIds(context(), request);
+        return unlessRefused(
+                MetadataPosition.from(request.getSeen()), () -> controller.allocateProducerIds(context(), request));
     }
 
     @Override
@@ -93,6 +108,21 @@ public final class LocalNodeToController implements NodeToController {
     @Override
     public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
         return fetches.fetchSnapshot(request);
+    }
+
+    /// A controller with other metadata than the node has seen must not acknowledge anything for it: the node's
+    /// cluster would never learn of the change. To the node it is one more controller that is not the active one.
+    private <T> CompletableFuture<T> unlessRefused(MetadataPosition seen, Supplier<CompletableFuture<T>> request) {
+        ApiError refusal = PositionCheck.refusal(seen, quorum.applied().image(), quorum.state());
+        return refusal == null
+                ? request.get()
+                : CompletableFuture.failedFuture(
+                        new ApiException(Errors.NOT_CONTROLLER, String.valueOf(refusal.message())));
+    }
+
+    @Override
+    public CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
+        return unlessRefused(seen, () -> forward(context, request));
     }
 
     @Override

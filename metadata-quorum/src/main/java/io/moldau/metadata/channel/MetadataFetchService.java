@@ -2,11 +2,14 @@ package io.moldau.metadata.channel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.event.EventLoop;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.ControllerAddress;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchMetadataResponse;
@@ -116,7 +119,7 @@ public final class MetadataFetchService implements AutoCloseable {
         wakePending.set(false);
         var waiting = List.copyOf(parked);
         for (Parked request : waiting) {
-            if (request.request().getNextIndex() <= quorum.applied().position().index()) {
+            if (hasNews(request.request())) {
                 parked.remove(request);
                 followers.answered(follower(request.request()), time.milliseconds());
                 request.answer().complete(read(request.request()));
@@ -126,23 +129,20 @@ public final class MetadataFetchService implements AutoCloseable {
     }
 
     private void fetch(FetchMetadataRequest request, CompletableFuture<FetchMetadataResponse> answer) {
-        FetchMetadataResponse refusal = refuse(request);
+        FetchMetadataResponse refusal = refuse(request, quorum.applied().image());
         if (refusal != null) {
             answer.complete(refusal);
             return;
         }
         int waitMs = Math.min(request.getMaxWaitMs(), MAX_WAIT_MS);
         // A controller may be behind the broker, having just restarted: then the broker waits too.
-        if (request.getNextIndex() > quorum.applied().position().index()
-                && waitMs > 0
-                && parked.size() < MAX_PARKED
-                && !closed) {
+        if (!hasNews(request) && waitMs > 0 && parked.size() < MAX_PARKED && !closed) {
             var waiting = new Parked(request, answer);
             parked.add(waiting);
             heardOf(request, true);
             someoneWaits = true;
             // An entry may have come just before that was visible to whoever applied it.
-            if (request.getNextIndex() <= quorum.applied().position().index()) {
+            if (hasNews(request)) {
                 parked.remove(waiting);
                 answer.complete(read(request));
                 return;
@@ -159,6 +159,15 @@ public final class MetadataFetchService implements AutoCloseable {
         answer.complete(read(request));
     }
 
+    /// Nothing is served before this controller has reached what the node has seen: only then can the two be compared.
+    private boolean hasNews(FetchMetadataRequest request) {
+        AppliedMetadata.Position position = quorum.applied().position();
+        MetadataPosition seen = MetadataPosition.from(request.getSeen());
+        return (request.getNextIndex() <= position.index()
+                        && seen.offset() <= position.image().offset())
+                || PositionCheck.refusal(seen, position.image(), quorum.state()) != null;
+    }
+
     private void heardOf(FetchMetadataRequest request, boolean waits) {
         followers.fetched(
                 follower(request),
@@ -172,7 +181,7 @@ public final class MetadataFetchService implements AutoCloseable {
         return new MetadataFollowers.Key(request.getBrokerId(), MetadataRecords.uuid(request.getDirectoryId()));
     }
 
-    private @Nullable FetchMetadataResponse refuse(FetchMetadataRequest request) {
+    private @Nullable FetchMetadataResponse refuse(FetchMetadataRequest request, MetadataImage image) {
         Uuid cluster = MetadataRecords.uuid(request.getClusterId());
         if (!cluster.equals(clusterId)) {
             return error(
@@ -180,12 +189,12 @@ public final class MetadataFetchService implements AutoCloseable {
                     "Broker " + request.getBrokerId() + " belongs to cluster " + cluster + ", this is " + clusterId);
         }
         Uuid theirs = MetadataRecords.uuid(request.getIncarnation());
-        Uuid ours = quorum.applied().image().cluster().incarnation();
-        if (!theirs.equals(Uuid.ZERO) && !ours.equals(Uuid.ZERO) && !theirs.equals(ours)) {
-            return error(
-                    Errors.INCONSISTENT_CLUSTER_ID,
-                    "This controller's cluster was created anew (incarnation " + ours + ", broker "
-                            + request.getBrokerId() + " knows " + theirs + "): empty the broker's directories to join");
+        Uuid ours = image.cluster().incarnation();
+        ApiError mismatch = !theirs.equals(Uuid.ZERO) && !ours.equals(Uuid.ZERO) && !theirs.equals(ours)
+                ? PositionCheck.foreign(theirs, image)
+                : PositionCheck.refusal(MetadataPosition.from(request.getSeen()), image, quorum.state());
+        if (mismatch != null) {
+            return error(mismatch.error(), String.valueOf(mismatch.message()));
         }
         if (request.getNextIndex() < 0) {
             return error(Errors.INVALID_REQUEST, "The next index " + request.getNextIndex() + " is negative");
@@ -204,8 +213,15 @@ public final class MetadataFetchService implements AutoCloseable {
     private FetchMetadataResponse read(FetchMetadataRequest request) {
         long from = request.getNextIndex();
         AppliedMetadata.Position position = quorum.applied().position();
+        // The metadata may have changed while the request waited.
+        FetchMetadataResponse refusal = refuse(request, position.image());
+        if (refusal != null) {
+            return refusal;
+        }
         var response = response().setAppliedIndex(position.index());
-        if (from > position.index()) {
+        if (from > position.index()
+                || MetadataPosition.from(request.getSeen()).offset()
+                        > position.image().offset()) {
             return response.setNextIndex(from).build();
         }
         int maxBytes = Math.clamp(request.getMaxBytes(), 1, MAX_BYTES);

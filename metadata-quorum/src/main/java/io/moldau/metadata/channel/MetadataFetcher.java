@@ -2,9 +2,11 @@ package io.moldau.metadata.channel;
 
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Repeats;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.event.EventLoop;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.message.FetchMetadataRequest;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,8 @@ public final class MetadataFetcher implements AutoCloseable {
     private final Path scratchFile;
     private final EventLoop loop;
     private final Time time;
+    private final Supplier<MetadataPosition> seen;
+    private final FetchHazards hazards;
     private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
     private volatile long nextIndex;
     private volatile int leaderId = -1;
@@ -72,8 +77,7 @@ public final class MetadataFetcher implements AutoCloseable {
         this(brokerId, clusterId, Uuid.ZERO, channels, loader, scratchFile, loop, time);
     }
 
-    /// @param directoryId of this node's metadata; zero if it has none
-    /// @param scratchFile where a snapshot is kept while it is being fetched
+    /// For a node that stores no position and reports no hazards.
     public MetadataFetcher(
             int brokerId,
             Uuid clusterId,
@@ -83,6 +87,35 @@ public final class MetadataFetcher implements AutoCloseable {
             Path scratchFile,
             EventLoop loop,
             Time time) {
+        this(
+                brokerId,
+                clusterId,
+                directoryId,
+                channels,
+                loader,
+                scratchFile,
+                loop,
+                time,
+                () -> MetadataPosition.NONE,
+                new Hazards());
+    }
+
+    /// @param directoryId of this node's metadata; zero if it has none
+    /// @param scratchFile where a snapshot is kept while it is being fetched
+    /// @param seen metadata that does not contain this position never reaches the loader
+    public MetadataFetcher(
+            int brokerId,
+            Uuid clusterId,
+            Uuid directoryId,
+            ControllerChannels channels,
+            MetadataLoader loader,
+            Path scratchFile,
+            EventLoop loop,
+            Time time,
+            Supplier<MetadataPosition> seen,
+            Hazards hazards) {
+        this.seen = seen;
+        this.hazards = new FetchHazards(hazards, time.nanoseconds());
         this.brokerId = brokerId;
         this.clusterId = clusterId;
         this.directoryId = directoryId;
@@ -128,9 +161,12 @@ public final class MetadataFetcher implements AutoCloseable {
             return;
         }
         NodeToController channel = channels.current();
+        MetadataPosition position = seen.get();
         FetchMetadataRequest request = FetchMetadataRequest.newBuilder()
                 .setClusterId(MetadataRecords.id(clusterId))
-                .setIncarnation(MetadataRecords.id(loader.image().cluster().incarnation()))
+                .setIncarnation(MetadataRecords.id(
+                        position.isNone() ? loader.image().cluster().incarnation() : position.incarnation()))
+                .setSeen(position.toRecord())
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(-1)
                 .setNextIndex(nextIndex)
@@ -144,7 +180,7 @@ public final class MetadataFetcher implements AutoCloseable {
                     if (failure != null) {
                         retry(channel, String.valueOf(failure.getMessage()));
                     } else {
-                        fetched(channel, response);
+                        fetched(channel, position, response);
                     }
                 }));
     }
@@ -157,21 +193,35 @@ public final class MetadataFetcher implements AutoCloseable {
         }
     }
 
-    private void fetched(NodeToController channel, FetchMetadataResponse response) {
-        leaderId = response.getLeaderId();
-        if (response.getErrorCode() == Errors.FENCED_LEADER_EPOCH.code() && response.getAppliedIndex() >= 0) {
-            // Cannot come from the quorum: a controller's storage was restored or reset.
-            LOG.error(
-                    "the metadata this node has is not in the log any more; reading it anew: {}",
-                    response.getErrorMessage());
-            nextIndex = 0;
-            lastTerm = 0;
-            retry(channel, response.getErrorMessage());
+    /// Whether the controller's metadata is that of another cluster, or lacks what the node has seen.
+    public static boolean isRefusal(FetchMetadataResponse response) {
+        return response.getErrorCode() == Errors.INCONSISTENT_CLUSTER_ID.code()
+                || response.getErrorCode() == Errors.FENCED_LEADER_EPOCH.code();
+    }
+
+    private void fetched(NodeToController channel, MetadataPosition position, FetchMetadataResponse response) {
+        if (isRefusal(response)) {
+            hazards.refused(response, time.nanoseconds());
+            retry(channel, FetchHazards.cause(response));
             return;
         }
+        leaderId = response.getLeaderId();
         if (response.getErrorCode() != 0) {
             retry(channel, Errors.forCode((short) response.getErrorCode()) + ": " + response.getErrorMessage());
             return;
+        }
+        if (response.getAppliedIndex() < position.offset()) {
+            // A controller of an older release does not check this itself.
+            retry(
+                    channel,
+                    "the controller is at offset " + response.getAppliedIndex() + ", this node has seen "
+                            + position.offset());
+            return;
+        }
+        if (response.getAppliedIndex() >= 0) {
+            hazards.accepted();
+        } else {
+            hazards.unserved(time.nanoseconds());
         }
         backoffMs = MIN_BACKOFF_MS;
         heardNanos = time.nanoseconds();
@@ -205,6 +255,7 @@ public final class MetadataFetcher implements AutoCloseable {
     }
 
     private void retry(NodeToController channel, String why) {
+        hazards.unserved(time.nanoseconds());
         if (failures.next(time.nanoseconds())) {
             LOG.info("fetching metadata failed, trying again: failures={} error={}", failures.count(), why);
         }

@@ -1,6 +1,7 @@
 package io.moldau.metadata.channel;
 
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -47,4 +48,11 @@ public interface NodeToController {
     /// quorum; or what one controller asks another one in a form of the Kafka protocol. The answer
     /// is that API's response in `context.apiVersion()`.
     CompletableFuture<Message> forward(ControllerContext context, Message request);
+
+    /// The same for a node that has seen this metadata. A controller whose metadata lacks it responds with
+    /// NOT_CONTROLLER,
+    /// as it does to the other requests, which carry the position themselves.
+    default CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
+        return forward(context, request);
+    }
 }

@@ -35,6 +35,7 @@ import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
@@ -725,14 +726,13 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         for (BrokerRegistration broker : base.cluster().brokers()) {
             heartbeats.register(broker.id(), broker.epoch(), base.offset(), now);
         }
-        List<MetadataRecord> records;
+        List<MetadataRecord> records = new ArrayList<>();
         if (base.isEmpty()) {
-            records = Bootstrap.records(clusterId, settings, random);
+            records.addAll(Bootstrap.records(clusterId, settings, random));
         } else if (!base.openTransaction().isEmpty()) {
-            records = List.of(MetadataRecords.abortTransaction("controller " + nodeId + " took over"));
-        } else {
-            records = List.of(MetadataRecords.noOp());
+            records.add(MetadataRecords.abortTransaction("controller " + nodeId + " took over"));
         }
+        records.add(MetadataHistory.activation(Uuid.random(random), base.offset()));
         var activation = new Pending<Boolean>(
                 "activate",
                 now,

@@ -30,6 +30,7 @@ public final class MetadataDelta {
     private SecurityImage security;
     private ClientQuotasImage quotas;
     private PVector<MetadataRecord> openTransaction;
+    private MetadataHistory history;
 
     public MetadataDelta(MetadataImage base) {
         this.base = base;
@@ -41,6 +42,7 @@ public final class MetadataDelta {
         this.security = base.security();
         this.quotas = base.quotas();
         this.openTransaction = base.openTransaction();
+        this.history = base.history();
     }
 
     /// The difference between two images, for a node that jumps over a part of the log by a snapshot.
@@ -56,6 +58,7 @@ public final class MetadataDelta {
         delta.security = target.security();
         delta.quotas = target.quotas();
         delta.openTransaction = target.openTransaction();
+        delta.history = target.history();
         return delta;
     }
 
@@ -114,6 +117,8 @@ public final class MetadataDelta {
                 var resource = ConfigResource.topic(topics.replay(record.getRemoveTopic()));
                 configs = configs.without(resource);
                 touchedConfigs.add(resource);
+                history = history.withDeletedTopic(
+                        MetadataRecords.uuid(record.getRemoveTopic().getTopicId()));
             }
             case CONFIG -> {
                 configs = configs.with(record.getConfig());
@@ -137,7 +142,7 @@ public final class MetadataDelta {
                         security.withoutToken(record.getRemoveDelegationToken().getTokenId());
             case COUNTERS ->
                 cluster = cluster.withLastBrokerEpoch(record.getCounters().getLastBrokerEpoch());
-            case NO_OP -> {}
+            case NO_OP -> history = history.with(record.getNoOp());
             case BEGIN_TRANSACTION -> openTransaction = openTransaction.plus(record);
             case END_TRANSACTION, ABORT_TRANSACTION ->
                 throw new InvariantViolation("a transaction of records ends that never began");
@@ -164,7 +169,16 @@ public final class MetadataDelta {
 
     private MetadataImage image(MetadataProvenance provenance) {
         return new MetadataImage(
-                provenance, features, cluster, topics.image(), configs, producerIds, security, quotas, openTransaction);
+                provenance,
+                features,
+                cluster,
+                topics.image(),
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction,
+                history);
     }
 
     public boolean featuresChanged() {

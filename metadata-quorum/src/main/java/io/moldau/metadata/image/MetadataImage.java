@@ -19,7 +19,8 @@ public record MetadataImage(
         ProducerIdsImage producerIds,
         SecurityImage security,
         ClientQuotasImage quotas,
-        PVector<MetadataRecord> openTransaction) {
+        PVector<MetadataRecord> openTransaction,
+        MetadataHistory history) {
 
     public static final MetadataImage EMPTY = new MetadataImage(
             MetadataProvenance.EMPTY,
@@ -32,6 +33,30 @@ public record MetadataImage(
             ClientQuotasImage.EMPTY,
             TreePVector.empty());
 
+    /// Without a history.
+    public MetadataImage(
+            MetadataProvenance provenance,
+            FeaturesImage features,
+            ClusterImage cluster,
+            TopicsImage topics,
+            ConfigurationsImage configs,
+            ProducerIdsImage producerIds,
+            SecurityImage security,
+            ClientQuotasImage quotas,
+            PVector<MetadataRecord> openTransaction) {
+        this(
+                provenance,
+                features,
+                cluster,
+                topics,
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction,
+                MetadataHistory.EMPTY);
+    }
+
     public long offset() {
         return provenance.offset();
     }
@@ -43,7 +68,16 @@ public record MetadataImage(
 
     public MetadataImage withProvenance(MetadataProvenance newProvenance) {
         return new MetadataImage(
-                newProvenance, features, cluster, topics, configs, producerIds, security, quotas, openTransaction);
+                newProvenance,
+                features,
+                cluster,
+                topics,
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction,
+                history);
     }
 
     /// The same without these partitions, which exist. Their topics stay.
@@ -53,7 +87,7 @@ public record MetadataImage(
             fewer = fewer.without(partition);
         }
         return new MetadataImage(
-                provenance, features, cluster, fewer, configs, producerIds, security, quotas, openTransaction);
+                provenance, features, cluster, fewer, configs, producerIds, security, quotas, openTransaction, history);
     }
 
     /// Whether the other image holds the same metadata, wherever it stands in the log.

@@ -12,7 +12,9 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.Bootstrap;
 import io.moldau.metadata.event.ManualEventLoop;
 import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.RandomRecords;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.loader.MetadataLoader;
@@ -211,7 +213,7 @@ class MetadataFetchTest {
                 .isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
         FetchMetadataResponse other = fetch(service, from(0).setIncarnation(MetadataRecords.id(new Uuid(4, 4))));
         assertThat(error(other)).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
-        assertThat(other.getErrorMessage()).contains("created anew");
+        assertThat(other.getErrorMessage()).contains("founded a new cluster");
         assertThat(error(fetch(
                         service,
                         from(0).setIncarnation(
@@ -220,6 +222,49 @@ class MetadataFetchTest {
         assertThat(error(fetch(service, from(2).setLastTerm(9)))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
         assertThat(error(fetch(service, from(1).setLastTerm(1)))).isEqualTo(Errors.NONE);
         assertThat(error(fetch(service, from(-1)))).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    private MetadataPosition activate(int id) {
+        append(List.of(MetadataHistory.activation(new Uuid(7, id), image().offset())));
+        return MetadataPosition.of(image());
+    }
+
+    @Test
+    void aRestoredControllerIsRefusedHoweverFarItCountsOn() {
+        bootstrap();
+        MetadataPosition copied = activate(1);
+        // What the original quorum wrote after the copy was taken: under the same activation, and under a later one.
+        var later = List.of(
+                new MetadataPosition(copied.incarnation(), copied.activationId(), copied.term(), copied.offset() + 1),
+                new MetadataPosition(copied.incarnation(), new Uuid(7, 2), copied.term() + 1, copied.offset() + 5));
+        elect(0);
+        activate(3);
+        MetadataFetchService service = service(0);
+        for (int i = 0; i < 10; i++) {
+            for (MetadataPosition seen : later) {
+                FetchMetadataResponse response = fetch(service, from(0).setSeen(seen.toRecord()));
+                assertThat(error(response)).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+                assertThat(response.getEntriesList()).isEmpty();
+            }
+            assertThat(fetch(service, from(0).setSeen(copied.toRecord())).getEntriesList())
+                    .isNotEmpty();
+            append(List.of(MetadataRecords.noOp()));
+        }
+    }
+
+    @Test
+    void aControllerThatLagsServesNothingUntilItHasWhatTheNodeHasSeen() {
+        bootstrap();
+        MetadataPosition now = activate(1);
+        var ahead = new MetadataPosition(now.incarnation(), now.activationId(), now.term(), now.offset() + 1);
+        var response =
+                service(1).fetchMetadata(from(0).setSeen(ahead.toRecord()).build());
+        runAll();
+        assertThat(response).isNotDone();
+
+        append(List.of(MetadataRecords.noOp()));
+        runAll();
+        assertThat(response.join().getEntriesList()).isNotEmpty();
     }
 
     @Test

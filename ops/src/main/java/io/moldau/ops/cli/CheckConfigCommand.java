@@ -1,8 +1,10 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.lifecycle.KafkaDirectories;
 import io.moldau.broker.net.TlsContexts;
 import io.moldau.broker.sasl.kerberos.KerberosMechanism;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.NodeSettings;
 import io.moldau.ops.UsageException;
 import io.moldau.ops.report.Words;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Checks a node's settings as 'moldau start' does, and tells everything that is wrong at once,"
                     + " those of environment variables (MOLDAU_NUM_PARTITIONS for num.partitions) included.",
             "",
-            "Nothing is started, opened or written. The exit status is 2 if something is wrong."
+            "Nothing is started or written. The exit status is 2 if something is wrong."
         },
         footer = {
             "",
@@ -64,6 +66,7 @@ final class CheckConfigCommand implements Callable<Integer> {
                 var config = NodeConfig.fromProperties(settings);
                 findings = new ArrayList<>(TlsContexts.findings(config));
                 findings.addAll(KerberosMechanism.findings(config));
+                findings.addAll(KafkaDirectories.findings(new NioLogStorage(), config.dataDirs()));
             }
         } catch (UsageException e) {
             settings = Map.of();

@@ -17,7 +17,7 @@ final class DumpCommands {
     /// `moldau metadata`
     @Command(
             name = "metadata",
-            description = "Reads the files of the cluster's metadata.",
+            description = "Works on a node's metadata files.",
             footer = {"", "Examples:", "  moldau metadata dump data"})
     static final class OfMetadata {}
 }

@@ -5,6 +5,7 @@ import io.moldau.metadata.image.AclsImage;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.ControllerRegistration;
+import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.ScramImage;
 import io.moldau.metadata.image.SecurityImage;
@@ -124,6 +125,9 @@ public final class ImageWriter {
                 .quotas()
                 .forEach((entity, quotas) -> quotas.forEach(
                         (key, value) -> to.accept(MetadataRecords.of(ClientQuotasImage.toRecord(entity, key, value)))));
+        if (!image.history().equals(MetadataHistory.EMPTY)) {
+            to.accept(image.history().toRecord());
+        }
         image.openTransaction().forEach(to);
     }
 

@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The hazards that are raised on one node: the single source for its log, `/ready`, metrics and `doctor`. Thread-safe.
 public final class Hazards {
@@ -64,6 +65,18 @@ public final class Hazards {
 
     public synchronized int count(Hazard kind) {
         return raised.getOrDefault(kind, Map.of()).size();
+    }
+
+    /// Whether the node waits for something that may take a person. A start then has no deadline: a process that ends
+    /// cannot say what it waits for.
+    public boolean awaitsOperator() {
+        return Stream.of(
+                        Hazard.FOREIGN_METADATA,
+                        Hazard.STALE_METADATA,
+                        Hazard.QUORUM_NOT_FOUNDED,
+                        Hazard.VOTER_RECOVERING,
+                        Hazard.VOTERS_MISMATCH)
+                .anyMatch(kind -> count(kind) > 0);
     }
 
     public boolean blocksReadiness() {

@@ -1,0 +1,59 @@
+package io.moldau.broker.lifecycle;
+
+import io.moldau.common.Uuid;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.metadata.image.MetadataPosition;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.zip.CRC32C;
+
+/// The file in which a data directory stores its [MetadataPosition]: properties behind a checksum line. A reader
+/// ignores keys that it does not know.
+public final class PositionFile {
+
+    public static final String NAME = "moldau-metadata-position";
+
+    private PositionFile() {}
+
+    /// Empty if the directory has none.
+    ///
+    /// @throws IOException if it cannot be read or is corrupt
+    public static Optional<MetadataPosition> read(LogStorage storage, Path directory) throws IOException {
+        Path file = directory.resolve(NAME);
+        if (!storage.exists(file)) {
+            return Optional.empty();
+        }
+        String content = new String(storage.readAll(file), StandardCharsets.UTF_8);
+        String fields = content.substring(content.indexOf('\n') + 1);
+        if (!content.equals(withChecksum(fields))) {
+            throw new IOException(file + " is corrupt: its checksum is wrong");
+        }
+        try {
+            var properties = new Properties();
+            properties.load(new StringReader(fields));
+            return Optional.of(new MetadataPosition(
+                    Uuid.fromString(properties.getProperty("incarnation", "")),
+                    Uuid.fromString(properties.getProperty("activation.id", "")),
+                    Integer.parseInt(properties.getProperty("term", "")),
+                    Long.parseLong(properties.getProperty("offset", ""))));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is corrupt: " + e.getMessage(), e);
+        }
+    }
+
+    static void write(LogStorage storage, Path directory, MetadataPosition position) throws IOException {
+        String fields = "incarnation=" + position.incarnation() + "\nactivation.id=" + position.activationId()
+                + "\nterm=" + position.term() + "\noffset=" + position.offset() + "\n";
+        storage.replace(directory.resolve(NAME), withChecksum(fields).getBytes(StandardCharsets.UTF_8), true);
+    }
+
+    private static String withChecksum(String fields) {
+        var crc = new CRC32C();
+        crc.update(fields.getBytes(StandardCharsets.UTF_8));
+        return "#checksum=" + Long.toHexString(crc.getValue()) + "\n" + fields;
+    }
+}

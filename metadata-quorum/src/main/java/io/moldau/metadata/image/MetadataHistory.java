@@ -1,0 +1,92 @@
+package io.moldau.metadata.image;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.record.ActivationRecord;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.NoOpRecord;
+import java.util.List;
+import org.pcollections.PVector;
+import org.pcollections.TreePVector;
+
+/// What the metadata remembers of its own past: evidence that nodes need before they trust it or delete for it.
+///
+/// Offsets and terms cannot tell a restored quorum from the original, since both count on from the same point. The
+/// random id of each activation can. Both lists are bounded, and a release without them drops them from its snapshots,
+/// so an entry that is absent proves nothing.
+///
+/// @param activations the latest times that a controller became active, oldest first
+/// @param deletedTopics the ids of the topics that were deleted last, oldest first
+public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics) {
+
+    public static final MetadataHistory EMPTY = new MetadataHistory(TreePVector.empty(), TreePVector.empty());
+
+    static final int MAX_ACTIVATIONS = 1_000;
+    static final int MAX_DELETED_TOPICS = 20_000;
+
+    /// @param previousOffset of the last batch before this activation
+    public record Activation(Uuid id, long previousOffset) {}
+
+    /// The record that a controller writes when it becomes active.
+    public static MetadataRecord activation(Uuid id, long previousOffset) {
+        return new MetadataHistory(TreePVector.singleton(new Activation(id, previousOffset)), TreePVector.empty())
+                .toRecord();
+    }
+
+    /// Zero if none is known.
+    public Uuid lastActivationId() {
+        return activations.isEmpty() ? Uuid.ZERO : activations.getLast().id();
+    }
+
+    /// Whether the batch at this offset, written under that activation, is provably not part of this history.
+    boolean excludes(Uuid activationId, long offset, long lastOffset) {
+        if (activationId.equals(Uuid.ZERO) || activations.isEmpty()) {
+            return false;
+        }
+        for (int i = activations.size() - 1; i >= 0; i--) {
+            if (activations.get(i).id().equals(activationId)) {
+                return i + 1 < activations.size()
+                        && offset > activations.get(i + 1).previousOffset();
+            }
+        }
+        // Before the first entry nothing is known, and after the last offset the activation may still come.
+        return offset > activations.getFirst().previousOffset() && offset <= lastOffset;
+    }
+
+    /// A no-op to releases that know no history.
+    public MetadataRecord toRecord() {
+        NoOpRecord.Builder record = NoOpRecord.newBuilder().addAllDeletedTopics(MetadataRecords.ids(deletedTopics));
+        for (Activation activation : activations) {
+            record.addActivations(ActivationRecord.newBuilder()
+                    .setId(MetadataRecords.id(activation.id()))
+                    .setPreviousOffset(activation.previousOffset()));
+        }
+        return MetadataRecord.newBuilder().setNoOp(record).build();
+    }
+
+    MetadataHistory with(NoOpRecord record) {
+        if (record.getActivationsCount() == 0 && record.getDeletedTopicsCount() == 0) {
+            return this;
+        }
+        List<Activation> added = record.getActivationsList().stream()
+                .map(it -> new Activation(MetadataRecords.uuid(it.getId()), it.getPreviousOffset()))
+                .toList();
+        return new MetadataHistory(
+                newest(activations.plusAll(added), MAX_ACTIVATIONS),
+                newest(
+                        deletedTopics.plusAll(MetadataRecords.uuids(record.getDeletedTopicsList())),
+                        MAX_DELETED_TOPICS));
+    }
+
+    MetadataHistory withDeletedTopic(Uuid topicId) {
+        return new MetadataHistory(activations, newest(deletedTopics.plus(topicId), MAX_DELETED_TOPICS));
+    }
+
+    private static <T> PVector<T> newest(PVector<T> all, int max) {
+        PVector<T> kept = all;
+        while (kept.size() > max) {
+            kept = kept.minus(0);
+        }
+        return kept;
+    }
+}
