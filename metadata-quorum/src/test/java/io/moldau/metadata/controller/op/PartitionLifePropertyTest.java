@@ -7,6 +7,7 @@ import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.TopicConfigDescriber;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -15,6 +16,8 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.AlterPartitionRequest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
@@ -30,6 +33,7 @@ import io.moldau.wire.message.ElectLeadersRequestData;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +63,10 @@ class PartitionLifePropertyTest {
         /// What each broker's replica of a partition holds: ids of records.
         final Map<String, List<Integer>> logs = new HashMap<>();
         final Map<String, List<Integer>> committed = new HashMap<>();
+        /// Partitions of which a replica was wiped or rolled back.
+        final Set<String> damaged = new HashSet<>();
+        /// The leader epoch in which each record was appended.
+        final Map<Integer, Integer> epochs = new HashMap<>();
         MetadataImage image;
         int nextRecord;
         int incarnations;
@@ -90,6 +98,7 @@ class PartitionLifePropertyTest {
         // ---- Brokers.
 
         void start(int id) {
+            acceptLossOfSoleReplicas(id);
             BrokerRegistration existing = broker(id);
             long clean =
                     existing != null && Objects.equals(stoppedClean.get(id), existing.epoch()) ? existing.epoch() : -1;
@@ -106,6 +115,81 @@ class PartitionLifePropertyTest {
                     run("start " + id + (clean < 0 ? "" : " clean"), result).getBrokerEpoch();
             heartbeats.register(id, epoch, 0, 0);
             heartbeats.touch(id, epoch, 1_000_000, 0);
+        }
+
+        /// The broker starts on a new disk or on an older copy, and is counted on nowhere but as the only replica.
+        void startWithLoss(int id, boolean wiped) {
+            logs.forEach((key, log) -> {
+                if (key.endsWith("@" + id)) {
+                    log.subList(wiped ? 0 : random.nextInt(log.size() + 1), log.size())
+                            .clear();
+                }
+            });
+            image.topics()
+                    .topics()
+                    .forEach(topic -> topic.partitions().forEach((index, partition) -> {
+                        if (partition.replicas().contains(id)) {
+                            damaged.add(topic.name() + "-" + index);
+                        }
+                    }));
+            acceptLossOfSoleReplicas(id);
+            stoppedClean.remove(id);
+            running.add(id);
+            var request = TestImages.registration(id, new Uuid(1, ++incarnations)).toBuilder()
+                    .setPreviousRun(RunEvidence.newBuilder().setBrokerEpoch(wiped ? -1 : Long.MAX_VALUE));
+            long epoch = run(
+                            "start " + id + " with loss",
+                            new RegisterBroker(settings).plan(image, request.build(), false))
+                    .getBrokerEpoch();
+            heartbeats.register(id, epoch, 0, 0);
+            heartbeats.touch(id, epoch, 1_000_000, 0);
+            for (TopicImage topic : image.topics().topics()) {
+                for (PartitionRegistration partition : topic.partitions().values()) {
+                    if (partition.replicas().size() > 1) {
+                        assertThat(partition.isr()).as("%s", partition).doesNotContain(id);
+                        assertThat(partition.elr()).as("%s", partition).doesNotContain(id);
+                    }
+                }
+            }
+        }
+
+        /// What the only replica comes back with is all there is, even if replicas are added before it leads again.
+        void acceptLossOfSoleReplicas(int id) {
+            for (TopicImage topic : image.topics().topics()) {
+                topic.partitions().forEach((index, partition) -> {
+                    if (partition.replicas().equals(List.of(id))) {
+                        String key = topic.name() + "-" + index;
+                        List<Integer> known = committed.getOrDefault(key, List.of());
+                        committed.put(key, List.copyOf(known.subList(0, commonPrefix(known, log(key, id)))));
+                    }
+                });
+            }
+        }
+
+        /// A heartbeat with the log ends of the broker's partitions that have no leader.
+        void report(int id, ReplicaReports reports) {
+            var request = BrokerHeartbeatRequest.newBuilder()
+                    .setBrokerId(id)
+                    .setBrokerEpoch(Objects.requireNonNull(broker(id)).epoch())
+                    .setReportsPositions(true);
+            for (TopicImage topic : image.topics().topics()) {
+                topic.partitions().forEach((index, partition) -> {
+                    if (!partition.hasLeader() && partition.replicas().contains(id)) {
+                        List<Integer> log = log(topic.name() + "-" + index, id);
+                        request.addPositions(ReplicaPosition.newBuilder()
+                                .setTopicId(MetadataRecords.id(topic.id()))
+                                .setPartitionId(index)
+                                .setLeaderEpoch(partition.leaderEpoch())
+                                .setLastEpoch(lastEpoch(log))
+                                .setEndOffset(log.size()));
+                    }
+                });
+            }
+            run("report " + id, new BrokerHeartbeat(settings, reports).plan(image, request.build(), heartbeats));
+        }
+
+        int lastEpoch(List<Integer> log) {
+            return log.isEmpty() ? -1 : Objects.requireNonNull(epochs.get(log.getLast()));
         }
 
         BrokerHeartbeatResponse heartbeat(int id, boolean shutDown) {
@@ -157,6 +241,7 @@ class PartitionLifePropertyTest {
 
         void produce(String key, PartitionRegistration partition) {
             if (serves(partition)) {
+                epochs.put(nextRecord, partition.leaderEpoch());
                 log(key, partition.leader()).add(nextRecord++);
             }
         }
@@ -295,7 +380,9 @@ class PartitionLifePropertyTest {
             int id = random.nextInt(BROKERS);
             switch (random.nextInt(12)) {
                 case 0 -> {
-                    if (!running.contains(id)) {
+                    if (!running.contains(id) && random.nextInt(3) == 0) {
+                        startWithLoss(id, random.nextBoolean());
+                    } else if (!running.contains(id)) {
                         start(id);
                     }
                 }
@@ -419,7 +506,9 @@ class PartitionLifePropertyTest {
                             assertThat(partition.elr()).as(what).isEmpty();
                         }
                     } else {
-                        assertThat(partition.isr()).as(what).isNotEmpty();
+                        assertThat(!partition.isr().isEmpty() || damaged.contains(key))
+                                .as(what)
+                                .isTrue();
                         assertThat(partition.elr()).as(what).isEmpty();
                     }
                     if (partition.hasLeader()) {
@@ -485,10 +574,38 @@ class PartitionLifePropertyTest {
                 topic.partitions().forEach((id, partition) -> {
                     boolean known = !partition.isr().isEmpty()
                             || !partition.elr().isEmpty()
-                            || partition.replicas().containsAll(partition.lastKnownElr());
+                            || (!damaged.contains(topic.name() + "-" + id)
+                                    && !partition.lastKnownElr().isEmpty()
+                                    && partition.replicas().containsAll(partition.lastKnownElr()));
                     assertThat(partition.hasLeader() || !known)
                             .as(topic.name() + "-" + id + " " + partition)
                             .isTrue();
+                });
+            }
+        }
+
+        /// Where no replica is known to be complete, the longest log leads once all have reported.
+        void electByReports() {
+            MetadataImage before = image;
+            var reports = new ReplicaReports();
+            for (int id = 0; id < BROKERS; id++) {
+                report(id, reports);
+            }
+            for (TopicImage topic : before.topics().topics()) {
+                topic.partitions().forEach((id, waiting) -> {
+                    if (waiting.hasLeader()) {
+                        return;
+                    }
+                    String key = topic.name() + "-" + id;
+                    PartitionRegistration now = partition(topic, id);
+                    assertThat(now.hasLeader()).as("%s %s", key, now).isTrue();
+                    Comparator<List<Integer>> length = Comparator.<List<Integer>>comparingInt(this::lastEpoch)
+                            .thenComparingInt(List::size);
+                    for (int replica : waiting.replicas()) {
+                        assertThat(length.compare(log(key, now.leader()), log(key, replica)))
+                                .as("%s %s against replica %d", key, now, replica)
+                                .isNotNegative();
+                    }
                 });
             }
         }
@@ -515,5 +632,6 @@ class PartitionLifePropertyTest {
             world.step();
         }
         world.recover();
+        world.electByReports();
     }
 }
