@@ -45,8 +45,9 @@ public final class ReplicaExplanation {
         return Finding.warning(
                 replica(partition, broker) + " is not compacted, and grows: it failed " + Words.count(failures, "time")
                         + " in a row, and is tried again in " + Math.max(0, retryInMs / 1000) + " s.",
-                "If the file stays damaged and another replica is sound: stop this broker, delete the partition's"
-                        + " directory and start it; it copies the log from the leader.",
+                "If the file stays damaged and another replica is sound: stop this broker, move the partition's"
+                        + " directory out of the log directory and start it; it copies the log from the leader. Keep"
+                        + " the moved directory until the replica is in sync again.",
                 Finding.problem(reason, ""));
     }
 
