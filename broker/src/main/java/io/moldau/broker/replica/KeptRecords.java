@@ -27,7 +27,7 @@ public final class KeptRecords implements TruncationGuard {
 
     private static final String COPIES = "truncated records";
 
-    private record Refusal(PartitionLog log, long endOffset) {}
+    private record Refusal(PartitionLog log, long endOffset, String text) {}
 
     private final LogDirs logs;
     private final TruncatedCopies files;
@@ -75,10 +75,10 @@ public final class KeptRecords implements TruncationGuard {
                     + offset + " on, which may have been acknowledged. This replica has them and does not follow the"
                     + " leader until it can copy them aside (" + e.getMessage() + "). Free space in " + log.logDir()
                     + " or repair its disk.";
-            // The reason has figures that change with every attempt.
-            if (refusals.putIfAbsent(partition, new Refusal(log, log.logEndOffset())) == null) {
-                hazards.raise(Hazard.COMMITTED_RECORDS_AT_RISK, partition.toString(), text);
-            }
+            // The first text is kept, because the reason has figures that change with every attempt. It is raised each
+            // time, because Hazards drops subjects beyond its limit.
+            Refusal first = refusals.computeIfAbsent(partition, _ -> new Refusal(log, log.logEndOffset(), text));
+            hazards.raise(Hazard.COMMITTED_RECORDS_AT_RISK, partition.toString(), first.text());
             throw new ApiException(Errors.UNKNOWN_SERVER_ERROR, text);
         }
     }

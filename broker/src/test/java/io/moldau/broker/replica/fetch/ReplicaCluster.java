@@ -11,6 +11,7 @@ import io.moldau.broker.replica.Durability;
 import io.moldau.broker.replica.FollowerTerm;
 import io.moldau.broker.replica.HeapMemory;
 import io.moldau.broker.replica.HostedPartition;
+import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -28,6 +29,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.LogConfig;
@@ -293,6 +295,7 @@ final class ReplicaCluster implements AutoCloseable {
         private final Deque<MetadataImage> news = new ArrayDeque<>();
         private MetadataImage known = MetadataImage.EMPTY;
         private final HungUpBrokers hungUp = new HungUpBrokers(() -> known, time);
+        Hazards hazards = new Hazards();
         private boolean up;
         private int incarnation;
         private @Nullable LogDirs logs;
@@ -325,6 +328,7 @@ final class ReplicaCluster implements AutoCloseable {
 
         void start() {
             up = true;
+            hazards = new Hazards();
             incarnation++;
             known = MetadataImage.EMPTY;
             news.clear();
@@ -355,7 +359,8 @@ final class ReplicaCluster implements AutoCloseable {
                                         && registration.epoch() == brokerEpoch;
                             },
                             leaderThrottle,
-                            followerThrottle));
+                            followerThrottle,
+                            new KeptRecords(logs, storage, hazards)));
             publisher = new PartitionChangesPublisher(
                     partitions,
                     (of, topic) -> new TopicSettings(

@@ -13,10 +13,13 @@ import io.moldau.broker.replica.ThrottledReplicas;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Entry;
 import io.moldau.common.Errors;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.log.AppendOutcome;
+import io.moldau.log.dir.TruncatedCopies;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.RecordBytes;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -469,6 +472,76 @@ class ReplicationTest {
         bothRestartWithDivergingTails();
         assertThat(broker(2).values()).containsExactly("m1", "m3");
         assertLogsEqual();
+    }
+
+    /// Broker 1 has committed "m2", which broker 2 lacks.
+    private void onlyTheFirstBrokerHasACommittedRecord() {
+        start(7, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        broker(1).produce("m1");
+        cluster.pass(600);
+        broker(2).crash(false);
+        cluster.lead(1, List.of(1));
+        cluster.settle();
+        broker(1).produce("m2");
+        cluster.settle();
+        assertThat(broker(1).partition().highWatermark()).isEqualTo(2);
+    }
+
+    private void theSecondBrokerLeads() {
+        cluster.lead(2, List.of(2));
+        broker(2).restart();
+        cluster.pass(3000);
+    }
+
+    private List<String> copies(int broker) {
+        return broker(broker).storage.list(Path.of("/data")).stream()
+                .filter(TruncatedCopies::isCopy)
+                .toList();
+    }
+
+    @Test
+    void committedRecordsThatTheLeaderLacksAreCopiedAside() {
+        onlyTheFirstBrokerHasACommittedRecord();
+        theSecondBrokerLeads();
+        assertThat(broker(1).values()).containsExactly("m1");
+        assertThat(copies(1)).containsExactly("t-0.truncated-1-2-stray");
+        assertThat(broker(1).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
+    }
+
+    @Test
+    void committedRecordsAreNotTruncatedUntilTheyCanBeCopied() {
+        onlyTheFirstBrokerHasACommittedRecord();
+        var storage = broker(1).storage;
+        Path data = Path.of("/data");
+        storage.capacity(storage.totalBytes(data) - storage.usableBytes(data) + 100);
+        theSecondBrokerLeads();
+        assertThat(broker(1).values()).containsExactly("m1", "m2");
+        assertThat(copies(1)).isEmpty();
+        assertThat(broker(1).hazards.all())
+                .singleElement()
+                .satisfies(it -> assertThat(it.text()).contains("Broker 2 leads t-0", "Free space"));
+
+        storage.capacity(1L << 40);
+        cluster.pass(5000);
+        assertThat(broker(1).values()).containsExactly("m1");
+        assertThat(copies(1)).hasSize(1);
+    }
+
+    @Test
+    void anUncommittedTailIsTruncatedWithoutACopy() {
+        start(7, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        broker(1).produce("m1");
+        cluster.pass(600);
+        broker(2).crash(false);
+        broker(1).produce("m2");
+        theSecondBrokerLeads();
+        assertThat(broker(1).values()).containsExactly("m1");
+        assertThat(copies(1)).isEmpty();
+        assertThat(broker(1).hazards.all()).isEmpty();
     }
 
     @Test
