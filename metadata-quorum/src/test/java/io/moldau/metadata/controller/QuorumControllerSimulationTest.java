@@ -6,10 +6,15 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.event.ManualEventLoop;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AlterPartitionRequest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.MockTime;
@@ -41,6 +46,7 @@ class QuorumControllerSimulationTest {
         final SimulatedQuorum.Group group;
         final List<QuorumController> controllers = new ArrayList<>();
         final List<ManualEventLoop> loops = new ArrayList<>();
+        final List<Hazards> hazards = List.of(new Hazards(), new Hazards(), new Hazards());
         /// Hosts at which nobody listens.
         final Set<String> gone = new HashSet<>();
 
@@ -61,7 +67,8 @@ class QuorumControllerSimulationTest {
                         TopicConfigDescriber.none(),
                         ControllerMetrics.NONE,
                         faults,
-                        (listener, timeoutMs) -> CompletableFuture.completedFuture(gone.contains(listener.host())));
+                        (listener, timeoutMs) -> CompletableFuture.completedFuture(gone.contains(listener.host())),
+                        hazards.get(id));
                 group.member(id).start(controller);
                 controllers.add(controller);
                 loops.add(loop);
@@ -314,6 +321,119 @@ class QuorumControllerSimulationTest {
             assertThat(TestImages.partition(image(cluster), "t", partition).leader())
                     .isEqualTo(2);
         }
+    }
+
+    @Test
+    void aLivingBrokerWhoseListenerRefusesTheControllerIsReportedAndNotFenced() {
+        var cluster = new Cluster(7);
+        cluster.gone.add("host1");
+        cluster.electAndSettle(0);
+        cluster.registerBroker(0, 1);
+        cluster.registerBroker(0, 2);
+
+        cluster.controllers.get(0).brokerConnectionEnded(1, epoch(cluster, 1));
+        for (int i = 0; i < 20; i++) {
+            cluster.settle();
+            assertThat(image(cluster).cluster().isUnfenced(1)).isTrue();
+            cluster.time.advanceMillis(100);
+        }
+
+        passMinutes(cluster, 1);
+        assertThat(cluster.hazards.get(0).all()).singleElement().satisfies(it -> {
+            assertThat(it.kind()).isEqualTo(Hazard.BROKER_LISTENER_UNREACHABLE);
+            assertThat(it.text()).contains("broker 1 at host1:9092", "advertised.listeners");
+        });
+
+        cluster.gone.clear();
+        passMinutes(cluster, 1);
+        assertThat(cluster.hazards.get(0).all()).isEmpty();
+    }
+
+    @Test
+    void aCloneOfARunningBrokerIsRefusedAndReported() {
+        var cluster = new Cluster(7);
+        cluster.electAndSettle(0);
+        cluster.registerBroker(0, 1);
+        cluster.registerBroker(0, 2);
+        long original = epoch(cluster, 1);
+
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        // A heartbeat without the challenge may have been sent before the process died.
+        long challenge = beatWithChallenge(cluster, 0).getChallenge();
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        assertThat(cluster.hazards.get(0).all()).isEmpty();
+
+        beatWithChallenge(cluster, challenge);
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.INVALID_REGISTRATION);
+        assertThat(epoch(cluster, 1)).isEqualTo(original);
+        assertThat(image(cluster).cluster().isUnfenced(1)).isTrue();
+        assertThat(cluster.hazards.get(0).all()).singleElement().satisfies(it -> {
+            assertThat(it.kind()).isEqualTo(Hazard.DUPLICATE_BROKER);
+            assertThat(it.text()).contains("Two processes run as broker 1", "another node.id");
+        });
+
+        passMinutes(cluster, 14);
+        assertThat(cluster.hazards.get(0).count(Hazard.DUPLICATE_BROKER)).isOne();
+        passMinutes(cluster, 2);
+        assertThat(cluster.hazards.get(0).all()).isEmpty();
+    }
+
+    @Test
+    void aCopyIsAdmittedOnceTheConnectionOfTheRegisteredProcessHasEnded() {
+        var cluster = new Cluster(7);
+        cluster.electAndSettle(0);
+        cluster.registerBroker(0, 1);
+        long original = epoch(cluster, 1);
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+
+        cluster.controllers.get(0).brokerConnectionEnded(1, original);
+        cluster.settle();
+        assertThat(refusal(registerAgain(cluster, false))).isEqualTo(Errors.NONE);
+        assertThat(epoch(cluster, 1)).isGreaterThan(original);
+        assertThat(cluster.hazards.get(0).all()).isEmpty();
+    }
+
+    @Test
+    void aRestartOnTheSameFilesDoesNotWaitForTheSession() {
+        var cluster = new Cluster(7);
+        cluster.electAndSettle(0);
+        cluster.registerBroker(0, 1);
+        long original = epoch(cluster, 1);
+
+        assertThat(refusal(registerAgain(cluster, true))).isEqualTo(Errors.NONE);
+        assertThat(epoch(cluster, 1)).isGreaterThan(original);
+    }
+
+    /// A second process of broker 1, with the files of the registered one or with copies of them.
+    private static CompletableFuture<RegisterBrokerResponse> registerAgain(Cluster cluster, boolean sameFiles) {
+        var request = TestImages.registration(1, new Uuid(9, 99)).toBuilder()
+                .setPreviousRun(RunEvidence.newBuilder()
+                        .setBrokerEpoch(epoch(cluster, 1))
+                        .setSameBoot(true)
+                        .setSameFiles(sameFiles));
+        var response = cluster.controllers.get(0).registerBroker(cluster.context(), request.build());
+        cluster.settle();
+        return response;
+    }
+
+    private static Errors refusal(CompletableFuture<RegisterBrokerResponse> response) {
+        assertThat(response).isDone();
+        return failure(response);
+    }
+
+    private static BrokerHeartbeatResponse beatWithChallenge(Cluster cluster, long challenge) {
+        var response = cluster.controllers
+                .get(0)
+                .brokerHeartbeat(
+                        cluster.context(),
+                        BrokerHeartbeatRequest.newBuilder()
+                                .setBrokerId(1)
+                                .setBrokerEpoch(epoch(cluster, 1))
+                                .setCurrentMetadataIndex(cluster.group.committedIndex())
+                                .setChallenge(challenge)
+                                .build());
+        cluster.settle();
+        return response.join();
     }
 
     @Test

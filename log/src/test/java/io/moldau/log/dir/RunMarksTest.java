@@ -1,0 +1,166 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.RunMarks.Previous;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a log directory tells the next process about the end of the previous one.
+class RunMarksTest {
+
+    private static final Path DATA = Path.of("/data");
+    private static final Path SECOND = Path.of("/second");
+    private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", 0));
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+
+    private LogDirs open(LogStorage on, Path... directories) throws IOException {
+        return LogDirs.open(List.of(directories), on, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+
+    private void append(LogDirs dirs) {
+        var batch = new BatchBuilder()
+                .append(time.milliseconds(), null, new byte[10])
+                .build();
+        dirs.getOrCreate(PARTITION, LogConfig.DEFAULTS)
+                .appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+        dirs.runMaintenance(time.milliseconds());
+    }
+
+    /// Registers in epoch 7 and appends a record.
+    private LogDirs run(LogStorage on, Path... directories) throws IOException {
+        LogDirs dirs = open(on, directories);
+        dirs.runMarks().registered(7);
+        append(dirs);
+        return dirs;
+    }
+
+    private void kill(LogDirs dirs) {
+        dirs.abandon();
+        storage.killProcess();
+    }
+
+    private Previous previous(LogStorage on, Path... directories) throws IOException {
+        try (LogDirs dirs = open(on, directories)) {
+            return dirs.runMarks().previous();
+        }
+    }
+
+    @Test
+    void aNewDirectoryHasNoPreviousRun() throws IOException {
+        assertThat(previous(storage, DATA)).isEqualTo(new Previous(-1, false, false, 0));
+    }
+
+    @Test
+    void aKillWithinOneBootLeavesTheSameFiles() throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        long reported = dirs.runMarks().writeCount();
+        kill(dirs);
+        assertThat(previous(storage, DATA)).isEqualTo(new Previous(7, true, true, reported));
+    }
+
+    @Test
+    void aPowerLossKeepsTheEpochAndShowsAnotherBoot() throws IOException {
+        run(storage, DATA).abandon();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        Previous previous = previous(storage, DATA);
+        assertThat(previous.brokerEpoch()).isEqualTo(7);
+        assertThat(previous.sameBoot()).isFalse();
+    }
+
+    @Test
+    void aBlockSnapshotHasALowerWriteCountThanWasReportedLater() throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        SimulatedStorage snapshot = storage.copy();
+        append(dirs);
+        long reported = dirs.runMarks().writeCount();
+        kill(dirs);
+        Previous previous = previous(snapshot, DATA);
+        assertThat(previous.sameFiles()).isTrue();
+        assertThat(previous.writeCount()).isLessThan(reported);
+    }
+
+    @Test
+    void aCopyWithPreservedTimesIsNotTheSameFiles(@TempDir Path root) throws IOException {
+        var disk = new NioLogStorage();
+        Path original = root.resolve("original");
+        Path copy = root.resolve("copy");
+        run(disk, original).abandon();
+        try (var files = Files.walk(original)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(original.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        assertThat(previous(disk, original).sameFiles()).isTrue();
+        Previous copied = previous(disk, copy);
+        assertThat(copied.brokerEpoch()).isEqualTo(7);
+        assertThat(copied.sameFiles()).isFalse();
+    }
+
+    @Test
+    void oneReplacedDirectoryOfTwoIsNotTheSameFiles() throws IOException {
+        kill(run(storage, DATA, SECOND));
+        storage.deleteTree(SECOND);
+        assertThat(previous(storage, DATA, SECOND).sameFiles()).isFalse();
+    }
+
+    @Test
+    void aCorruptMarkProvesNothing() throws IOException {
+        kill(run(storage, DATA));
+        // Turns epoch 7 into 6.
+        storage.flipBit(DATA.resolve(RunMarks.MARK), 8L * "version=1 brokerEpoch=".length());
+        assertThat(previous(storage, DATA)).isEqualTo(new Previous(-1, false, false, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRemovedPartitionFolderIsReportedAlsoAfterAStartThatNeverRegistered(boolean cleanStop) throws Exception {
+        LogDirs dirs = run(storage, DATA);
+        if (cleanStop) {
+            dirs.close(7);
+        } else {
+            kill(dirs);
+        }
+        storage.deleteTree(DATA.resolve("t-0"));
+
+        for (int start = 1; start <= 2; start++) {
+            dirs = open(storage, DATA);
+            assertThat(dirs.missingFolders()).as("start %d", start).containsExactly(PARTITION);
+            dirs.recovery().await();
+            dirs.checkpoint();
+            kill(dirs);
+        }
+    }
+
+    @Test
+    void aDeletedPartitionIsNotReportedAsMissing() throws IOException {
+        LogDirs dirs = run(storage, DATA);
+        dirs.checkpoint();
+        dirs.delete(PARTITION.topicPartition());
+        kill(dirs);
+        try (LogDirs next = open(storage, DATA)) {
+            assertThat(next.missingFolders()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.moldau.metadata.controller.op;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.BrokerProcesses;
+import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.message.ReplicaId;
+import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.TopicRecord;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Broker 0 registers again. It was the last leader of two partitions, and is their only eligible leader.
+class PreviousRunTest {
+
+    private static final Uuid TOPIC = new Uuid(4, 4);
+    private static final long EPOCH = 100;
+    private static final long WRITE_COUNT = 20;
+
+    private enum Standing {
+        ELIGIBLE,
+        LAST_KNOWN_LEADER,
+        NONE
+    }
+
+    private static MetadataRecord leaderless(int index) {
+        var partition = new PartitionRegistration(
+                List.of(0, 1),
+                List.of(new Uuid(60, 0), new Uuid(60, 1)),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(0),
+                List.of(0),
+                PartitionRegistration.NO_LEADER,
+                LeaderRecoveryState.RECOVERED,
+                3,
+                3);
+        return MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), index));
+    }
+
+    private static RunEvidence.Builder killed() {
+        return RunEvidence.newBuilder()
+                .setBrokerEpoch(EPOCH)
+                .setSameBoot(true)
+                .setSameFiles(true)
+                .setWriteCount(WRITE_COUNT);
+    }
+
+    private static RegisterBrokerRequest.Builder with(RunEvidence.Builder evidence) {
+        return TestImages.registration(0, new Uuid(1, 1)).toBuilder().setPreviousRun(evidence);
+    }
+
+    /// One for each partition.
+    private static List<Standing> standings(RegisterBrokerRequest.Builder request) {
+        var topic = TopicRecord.newBuilder().setName("t").setTopicId(MetadataRecords.id(TOPIC));
+        MetadataImage before = TestImages.apply(
+                TestImages.withEligibleLeaders(TestImages.withBrokers(2)),
+                List.of(MetadataRecords.of(topic.build()), leaderless(0), leaderless(1)));
+        var processes = new BrokerProcesses();
+        processes.heard(0, EPOCH, WRITE_COUNT, 0);
+        MetadataImage after = TestImages.apply(
+                before,
+                new RegisterBroker(ControllerSettings.DEFAULTS, processes)
+                        .plan(before, request.build(), false)
+                        .records());
+        return List.of(standing(TestImages.partition(after, "t", 0)), standing(TestImages.partition(after, "t", 1)));
+    }
+
+    private static Standing standing(PartitionRegistration partition) {
+        assertThat(partition.hasLeader()).isFalse();
+        if (partition.elr().contains(0)) {
+            return Standing.ELIGIBLE;
+        }
+        return partition.lastKnownElr().contains(0) ? Standing.LAST_KNOWN_LEADER : Standing.NONE;
+    }
+
+    @Test
+    void aKillWithinOneBootLosesNothing() {
+        assertThat(standings(with(killed()))).containsOnly(Standing.ELIGIBLE);
+    }
+
+    @Test
+    void anotherBootEndsEligibility() {
+        assertThat(standings(with(killed().setSameBoot(false)))).containsOnly(Standing.LAST_KNOWN_LEADER);
+    }
+
+    @Test
+    void aRestoredCopyIsNotEvenTheLastKnownLeader() {
+        assertThat(standings(with(killed().setSameFiles(false)))).containsOnly(Standing.NONE);
+        assertThat(standings(with(killed().setWriteCount(WRITE_COUNT - 1)))).containsOnly(Standing.NONE);
+        assertThat(standings(with(killed().setBrokerEpoch(EPOCH - 1)))).containsOnly(Standing.NONE);
+        assertThat(standings(with(killed()).setPreviousBrokerEpoch(EPOCH - 1))).containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void aNewDiskIsNotEvenTheLastKnownLeader() {
+        var request =
+                with(RunEvidence.newBuilder().setBrokerEpoch(-1)).setLogDirs(0, MetadataRecords.id(new Uuid(61, 0)));
+        assertThat(standings(request)).containsOnly(Standing.NONE);
+    }
+
+    @Test
+    void aRemovedFolderAffectsOnlyItsPartitionEvenAfterACleanStop() {
+        var request = with(killed())
+                .setPreviousBrokerEpoch(EPOCH)
+                .addMissingReplicas(ReplicaId.newBuilder()
+                        .setTopicId(MetadataRecords.id(TOPIC))
+                        .setPartitionId(1));
+        assertThat(standings(request)).containsExactly(Standing.ELIGIBLE, Standing.NONE);
+    }
+}
