@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -24,11 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A process's way to the controllers over the simulated network: asks the one it takes for the active one, and another
 /// after an error. One connection to each for requests, one for the long poll of metadata.
 final class ControllerLink implements NodeToController, ControllerChannels {
+
+    static final String ALTER_PARTITION = "alter partition";
 
     private static final long TIMEOUT_MS = 2_000;
     private static final long FETCH_TIMEOUT_MS = 12_000;
@@ -39,12 +43,19 @@ final class ControllerLink implements NodeToController, ControllerChannels {
     private final int controllers;
     private final IntFunction<@Nullable NodeToController> local;
     private final Map<Integer, SimulatedNetwork.Connection> connections = new HashMap<>();
+    private final Supplier<MetadataPosition> seen;
     private int active;
     private int followed;
 
     /// @param local the controller of a node, at the node; null if it is none
+    /// @param seen goes with every request, so that a controller with other metadata refuses it
     ControllerLink(
-            SimulatedNetwork network, Machine machine, int controllers, IntFunction<@Nullable NodeToController> local) {
+            SimulatedNetwork network,
+            Machine machine,
+            int controllers,
+            IntFunction<@Nullable NodeToController> local,
+            Supplier<MetadataPosition> seen) {
+        this.seen = seen;
         this.network = network;
         this.machine = machine;
         this.thread = SimulatedExecutor.thread(machine, "controller link");
@@ -58,7 +69,11 @@ final class ControllerLink implements NodeToController, ControllerChannels {
             int node, boolean poll, String what, Function<NodeToController, CompletableFuture<R>> request) {
         int key = poll ? -1 - node : node;
         SimulatedNetwork.Connection connection = connections.get(key);
-        if (connection == null || !connection.isOpen()) {
+        long heldUntil = network.heldUntil(machine.id(), what);
+        if (heldUntil > machine.scheduler().now()) {
+            connection = network.connect(machine, thread, node);
+            connection.stallUntil(heldUntil);
+        } else if (connection == null || !connection.isOpen()) {
             connection = network.connect(machine, thread, node);
             connections.put(key, connection);
         }
@@ -88,22 +103,26 @@ final class ControllerLink implements NodeToController, ControllerChannels {
 
     @Override
     public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return askActive("register", controller -> controller.register(request));
+        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
+        return askActive("register", controller -> controller.register(stamped));
     }
 
     @Override
     public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return askActive("heartbeat", controller -> controller.heartbeat(request));
+        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
+        return askActive("heartbeat", controller -> controller.heartbeat(stamped));
     }
 
     @Override
     public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return askActive("alter partition", controller -> controller.alterPartition(request));
+        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
+        return askActive(ALTER_PARTITION, controller -> controller.alterPartition(stamped));
     }
 
     @Override
     public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return askActive("producer ids", controller -> controller.allocateProducerIds(request));
+        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
+        return askActive("producer ids", controller -> controller.allocateProducerIds(stamped));
     }
 
     @Override
@@ -124,11 +143,12 @@ final class ControllerLink implements NodeToController, ControllerChannels {
 
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
+        MetadataPosition position = seen.get();
         // Nanoseconds mean nothing on another machine.
         return askActive("forward", controller -> {
             var there = new ControllerContext(
                     context.principal(), context.clientAddress(), context.apiVersion(), deadline(controller));
-            return controller.forward(there, request);
+            return controller.forward(there, request, position);
         });
     }
 

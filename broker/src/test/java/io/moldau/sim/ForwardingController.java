@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -59,5 +60,10 @@ class ForwardingController implements NodeToController {
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
         return controller.forward(context, request);
+    }
+
+    @Override
+    public CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
+        return controller.forward(context, request, seen);
     }
 }

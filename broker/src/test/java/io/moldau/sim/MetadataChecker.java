@@ -19,6 +19,9 @@ import java.util.Map;
 final class MetadataChecker {
 
     private final SimulatedCluster cluster;
+    /// The images of each log that an operator has replaced. A broker may still hold one of them.
+    private final List<List<MetadataImage>> replaced = new ArrayList<>();
+
     private final List<MetadataImage> images = new ArrayList<>();
     private final Map<Integer, MetadataImage> seen = new HashMap<>();
     private MetadataImage image = MetadataImage.EMPTY;
@@ -36,6 +39,14 @@ final class MetadataChecker {
     long brokerEpoch(int broker) {
         BrokerRegistration it = image.cluster().broker(broker);
         return it == null ? -1 : it.epoch();
+    }
+
+    /// To be called before the quorum's log is replaced.
+    void quorumIsReplaced() {
+        followQuorum();
+        replaced.add(List.copyOf(images));
+        images.clear();
+        image = MetadataImage.EMPTY;
     }
 
     void followQuorum() {
@@ -78,7 +89,10 @@ final class MetadataChecker {
                 PartitionRegistration it = topic.partition(partition);
                 if (it != null) {
                     cluster.log().note(null, "partition", id.topicPartition() + " " + it, now.offset());
-                    cluster.checks().registered(id, it, old == null ? null : old.partition(partition));
+                    // Leaders do not follow a quorum that they refuse.
+                    if (replaced.isEmpty()) {
+                        cluster.checks().registered(id, it, old == null ? null : old.partition(partition));
+                    }
                 }
             }
         });
@@ -97,6 +111,10 @@ final class MetadataChecker {
         cluster.log().note(node, "metadata", "", now.offset());
         if (before != null && now.offset() < before.offset()) {
             cluster.fail(node + " goes back in metadata from " + before.offset() + " to " + now.offset(), null);
+        }
+        if (replaced.stream()
+                .anyMatch(log -> now.offset() < log.size() && now.sameContents(log.get((int) now.offset())))) {
+            return;
         }
         // Not where they end, too: a snapshot may end with an entry that holds no batch.
         if (now.offset() >= images.size()) {

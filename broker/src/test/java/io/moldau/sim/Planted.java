@@ -4,15 +4,20 @@ import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerTerm;
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.TopicPartition;
 import io.moldau.log.LogView;
+import io.moldau.log.dir.LogDirs;
 import io.moldau.log.producer.EndTransactionMarker;
+import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.message.MetadataEntry;
 import io.moldau.wire.record.RecordBatch;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +142,18 @@ public final class Planted {
 
     public static Object unguarded(Object replication, Object guard) {
         return replication;
+    }
+
+    public static Optional<MetadataPosition> noPosition(Object storage, Path directory) {
+        return Optional.empty();
+    }
+
+    public static void deleteLog(Object logs, TopicPartition partition) {
+        ((LogDirs) logs).delete(partition);
+    }
+
+    public static Object keepDefault(Object builder, boolean value) {
+        return builder;
     }
 
     private static Field field(Object of, String name) throws NoSuchFieldException {

@@ -120,13 +120,20 @@ enum PlantedBug {
     /// Readers of committed records are shown the first record of an open transaction.
     LAST_STABLE_OFFSET_OFF_BY_ONE(new Swap(
             "io/moldau/broker/replica/Partition", "", "io/moldau/log/LogView", "lastStableOffset", "oneBeyondStable")),
-    /// A coordinator that takes over does not write the markers that are missing.
-    MARKER_LOST_ON_MOVE(new Swap(
-            "io/moldau/broker/coordinator/transaction/TransactionShard",
-            "takeUp",
-            "io/moldau/broker/coordinator/transaction/TransactionStatus",
-            "isPrepared",
-            "no")),
+    /// A coordinator that takes over does not write the markers that are missing, and no sweep makes up for it.
+    MARKER_LOST_ON_MOVE(
+            new Swap(
+                    "io/moldau/broker/coordinator/transaction/TransactionShard",
+                    "takeUp",
+                    "io/moldau/broker/coordinator/transaction/TransactionStatus",
+                    "isPrepared",
+                    "no"),
+            new Swap(
+                    "io/moldau/broker/coordinator/transaction/TransactionShard",
+                    "sweep",
+                    "io/moldau/broker/coordinator/transaction/TransactionStatus",
+                    "isPrepared",
+                    "no")),
     /// Who takes over a transactional id is given the epoch of the one before.
     FENCING_SKIPPED(new Swap(
             "io/moldau/broker/coordinator/transaction/TransactionShard",
@@ -163,7 +170,19 @@ enum PlantedBug {
                     "",
                     "io/moldau/broker/replica/Replication",
                     "withTruncationGuard",
-                    "unguarded"));
+                    "unguarded")),
+    /// A broker stores no metadata position, so it accepts any quorum, and deletes logs that are unknown there.
+    UNKNOWN_LOGS_DELETED(
+            new Swap(
+                    "io/moldau/broker/lifecycle/SeenMetadata",
+                    "read",
+                    "io/moldau/broker/lifecycle/PositionFile",
+                    "read",
+                    "noPosition"),
+            new Swap("io/moldau/broker/replica/StrayLogs", "", "io/moldau/log/dir/LogDirs", "setAside", "deleteLog")),
+    /// The default retention applies to a log until the settings of its topic arrive.
+    RETENTION_BEFORE_SETTINGS(new Swap(
+            "io/moldau/log/dir/LogDirs", "<clinit>", "io/moldau/log/LogConfig$Builder", "delete", "keepDefault"));
 
     /// One kind of call.
     ///

@@ -15,23 +15,24 @@ class PlantedBugsTest {
 
     private static final int MOST_SEEDS = 2_000;
 
-    /// Seeds that found a bug lately are tried first.
+    /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
-            Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, 1509L),
-            Map.entry(PlantedBug.SKIP_BROKER_EPOCH, 265L),
-            Map.entry(PlantedBug.IGNORE_LEADER_EPOCH, 10L),
-            Map.entry(PlantedBug.ACK_WITH_STALE_ISR, 16L),
-            Map.entry(PlantedBug.NO_FSYNC, 14L),
-            Map.entry(PlantedBug.DEDUPE_WINDOW_OF_ONE, 7L),
+            Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK),
+            Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
+            Map.entry(PlantedBug.ACK_WITH_STALE_ISR, Ambush.LATE_SHRINK),
+            Map.entry(PlantedBug.DEDUPE_WINDOW_OF_ONE, 1L),
+            Map.entry(PlantedBug.COORDINATOR_SERVES_UNLOADED, 1L),
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
-            Map.entry(PlantedBug.LATE_END_TXN, 18L),
-            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 15L),
+            Map.entry(PlantedBug.LATE_END_TXN, 17L),
+            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 34L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
-            Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 11L),
+            Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 12L),
             Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 25L),
-            Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 3));
+            Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 8),
+            Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED),
+            Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 2));
 
     @TempDir
     Path scratch;
@@ -41,9 +42,9 @@ class PlantedBugsTest {
     void isFound(PlantedBug bug) throws Exception {
         var loader = new PlantedClassLoader(bug);
         LongFunction<@Nullable String> run = run(loader);
-        String found = run.apply(QUICK.getOrDefault(bug, 0L));
-        long seed = Long.getLong(
-                "moldau.seed", QUICK.getOrDefault(bug, 0L) >= Operator.FIRST_SEED ? Operator.FIRST_SEED : 0);
+        long quick = QUICK.getOrDefault(bug, 0L);
+        String found = run.apply(quick);
+        long seed = Long.getLong("moldau.seed", Scenario.Family.of(quick).firstSeed());
         for (int tried = 0; found == null && tried < MOST_SEEDS; tried++) {
             found = run.apply(seed++);
         }

@@ -8,6 +8,7 @@ import io.moldau.broker.replica.TopicSettings;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 
 /// What kind of cluster and what kind of trouble one seed gets.
 ///
@@ -27,6 +28,7 @@ import java.util.SplittableRandom;
 /// @param transactors how many transactional ids are used, each by two that fence each other; 0 if there are
 ///     no transactions
 /// @param compacts whether the topics of groups and of transactions are compacted all the time
+/// @param family who causes the faults
 record Scenario(
         int controllers,
         int brokers,
@@ -41,7 +43,29 @@ record Scenario(
         int metadataTail,
         int members,
         int transactors,
-        boolean compacts) {
+        boolean compacts,
+        Family family) {
+
+    /// Who causes the faults; each has a range of seeds.
+    enum Family {
+        NEMESIS(0),
+        AMBUSH(Ambush.FIRST_SEED),
+        OPERATOR(Operator.FIRST_SEED);
+
+        private final long firstSeed;
+
+        Family(long firstSeed) {
+            this.firstSeed = firstSeed;
+        }
+
+        static Family of(long seed) {
+            return seed >= OPERATOR.firstSeed ? OPERATOR : seed >= AMBUSH.firstSeed ? AMBUSH : NEMESIS;
+        }
+
+        long firstSeed() {
+            return firstSeed;
+        }
+    }
 
     /// What is forced to the disk.
     enum Forcing {
@@ -77,7 +101,16 @@ record Scenario(
             GroupCoordinatorConfig.DEFAULTS.consumer(),
             GroupCoordinatorConfig.DEFAULTS.share());
 
-    static Scenario draw(SplittableRandom random) {
+    static Scenario of(long seed, SplittableRandom random) {
+        Scenario drawn = draw(random);
+        return switch (Family.of(seed)) {
+            case NEMESIS -> drawn;
+            case AMBUSH -> drawn.forAmbush();
+            case OPERATOR -> drawn.forOperator();
+        };
+    }
+
+    private static Scenario draw(SplittableRandom random) {
         boolean combined = random.nextInt(3) > 0;
         return new Scenario(
                 3,
@@ -97,11 +130,32 @@ record Scenario(
                 random.nextBoolean() ? AppliedMetadata.TAIL_ENTRIES : 1 + random.nextInt(20),
                 random.nextBoolean() ? 0 : 2 + random.nextInt(2),
                 random.nextBoolean() ? 0 : 1 + random.nextInt(2),
-                random.nextInt(3) > 0);
+                random.nextInt(3) > 0,
+                Family.NEMESIS);
+    }
+
+    /// Brokers that fsync nothing, apart from the controllers, and no faults but an [Ambush]'s.
+    private Scenario forAmbush() {
+        return new Scenario(
+                controllers,
+                REPLICAS,
+                false,
+                1,
+                1,
+                Forcing.NOTHING,
+                true,
+                Ambush.SECONDS,
+                0,
+                segmentBytes,
+                metadataTail,
+                0,
+                0,
+                false,
+                Family.AMBUSH);
     }
 
     /// The same cluster with producers only, and no faults but an [Operator]'s.
-    Scenario forOperator() {
+    private Scenario forOperator() {
         return new Scenario(
                 controllers,
                 brokers,
@@ -116,7 +170,13 @@ record Scenario(
                 metadataTail,
                 0,
                 0,
-                false);
+                false,
+                Family.OPERATOR);
+    }
+
+    /// How old records are when they are produced. With an operator, older than the default retention allows.
+    long recordAgeMs() {
+        return family == Family.OPERATOR ? TimeUnit.DAYS.toMillis(30) : 0;
     }
 
     boolean syncs() {
@@ -151,7 +211,7 @@ record Scenario(
                 // Clocks are set to all kinds of times.
                 .timestampAfterMaxMs(Long.MAX_VALUE)
                 .indexIntervalBytes(512);
-        if (isInternal(topic)) {
+        if (isInternal(topic) || recordAgeMs() > 0) {
             log.retentionMs(-1);
         }
         if (isCompacted(topic)) {

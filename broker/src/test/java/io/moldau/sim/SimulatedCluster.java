@@ -49,6 +49,7 @@ final class SimulatedCluster {
     private final List<SimulatedTransactor> transactors = new ArrayList<>();
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
+    private @Nullable SimulatedNode spare;
     private boolean quorumScheduled;
     private @Nullable SimulationFailure failure;
 
@@ -60,18 +61,17 @@ final class SimulatedCluster {
         this.log = new EventLog(lines);
         this.scheduler = new Scheduler(seed, log);
         this.random = scheduler.split();
-        Scenario drawn = Scenario.draw(scheduler.split());
-        this.scenario = seed >= Operator.FIRST_SEED ? drawn.forOperator() : drawn;
+        this.scenario = Scenario.of(seed, scheduler.split());
         this.quorum = new SimulatedQuorum.Group(
                 scenario.controllers(), scheduler.split(), AppliedMetadata.TAIL_BYTES, scenario.metadataTail());
-        this.network = new SimulatedNetwork(scheduler, id -> id < nodes().size() ? node(id).process() : null);
+        this.network = new SimulatedNetwork(scheduler, this::processAt);
         this.checks = new Checks(this);
         for (int id = 0; id < scenario.nodes(); id++) {
             nodes.add(new SimulatedNode(this, id));
         }
         this.admin = new SimulatedAdmin(this);
         this.nemesis = new Nemesis(this);
-        this.operator = seed >= Operator.FIRST_SEED ? new Operator(this) : null;
+        this.operator = scenario.family() == Scenario.Family.OPERATOR ? new Operator(this) : null;
         log.note(null, "scenario", scenario.toString(), seed);
     }
 
@@ -117,6 +117,18 @@ final class SimulatedCluster {
 
     SimulatedNode node(int id) {
         return nodes.get(id);
+    }
+
+    /// A machine beside the cluster's nodes, for a second process of that broker. It replaces the previous one.
+    SimulatedNode spareFor(int brokerId) {
+        var machine = new SimulatedNode(this, nodes.size(), brokerId);
+        spare = machine;
+        return machine;
+    }
+
+    private SimulatedNode.@Nullable Process processAt(int address) {
+        SimulatedNode machine = address < nodes.size() ? node(address) : address == nodes.size() ? spare : null;
+        return machine == null ? null : machine.process();
     }
 
     int nodeOf(String host) {
@@ -188,6 +200,9 @@ final class SimulatedCluster {
             runWith(operator);
             return;
         }
+        if (scenario.family() == Scenario.Family.AMBUSH) {
+            new Ambush(this).start(seed);
+        }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
         nemesis.stop();
@@ -207,6 +222,7 @@ final class SimulatedCluster {
 
     /// After an operator's faults the cluster may refuse to serve, but not without raising a hazard.
     private void runWith(Operator faults) {
+        faults.start();
         advance(5, () -> false);
         for (int round = faults.rounds(); round > 0; round--) {
             advance(faults.fault(), () -> false);
@@ -310,7 +326,7 @@ final class SimulatedCluster {
         return "topic-" + number;
     }
 
-    private void createTopics() {
+    void createTopics() {
         scheduler.after(1_500_000_000, admin, "create topics", () -> {
             admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);
             if (scenario.transactors() > 0) {

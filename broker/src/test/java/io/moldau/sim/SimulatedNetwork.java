@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +38,10 @@ final class SimulatedNetwork {
 
     private record Link(int from, int to) {}
 
+    private record Requests(int client, String what) {}
+
+    private record Hold(long sentBefore, long arrival) {}
+
     private final Scheduler scheduler;
     private final SplittableRandom random;
     private final IntFunction<@Nullable Server> servers;
@@ -45,6 +50,7 @@ final class SimulatedNetwork {
     private final Set<Integer> dark = new HashSet<>();
 
     private final Set<Connection> connections = new LinkedHashSet<>();
+    private final Map<Requests, Hold> holds = new HashMap<>();
     private double resetProbability;
     private double slowProbability;
     private double stallProbability;
@@ -68,6 +74,7 @@ final class SimulatedNetwork {
 
     void healAll() {
         cuts.clear();
+        holds.clear();
         resetProbability = 0;
         slowProbability = 0;
         stallProbability = 0;
@@ -99,6 +106,20 @@ final class SimulatedNetwork {
                 direction.lastArrival = Math.max(direction.lastArrival, scheduler.now() + nanos);
             }
         }
+    }
+
+    /// The requests of one kind that a machine sends to controllers for a while all arrive at one later time, each
+    /// over a connection that has timed out by then. Its other requests are not delayed.
+    void hold(int client, String what, long sentWithinNanos, long arriveAfterNanos) {
+        holds.put(
+                new Requests(client, what),
+                new Hold(scheduler.now() + sentWithinNanos, scheduler.now() + arriveAfterNanos));
+    }
+
+    /// When such a request arrives if it is sent now; 0 if it is not held.
+    long heldUntil(int client, String what) {
+        Hold hold = holds.get(new Requests(client, what));
+        return hold != null && scheduler.now() < hold.sentBefore() ? hold.arrival() : 0;
     }
 
     /// Closes the connections from and to a process that ended.
@@ -252,6 +273,7 @@ final class SimulatedNetwork {
         private final ArrayDeque<Answer> answers = new ArrayDeque<>();
         private final List<Runnable> whenGone = new ArrayList<>();
         private int nextId;
+        private long endLagNanos;
         private boolean open = true;
         /// Nothing arrives any more. What a client sent before it closed the connection still does.
         private boolean broken;
@@ -269,6 +291,12 @@ final class SimulatedNetwork {
 
         boolean isOpen() {
             return open;
+        }
+
+        /// The server has time to carry out the stalled request before it sees the connection end.
+        void stallUntil(long nanos) {
+            endLagNanos = TimeUnit.MILLISECONDS.toNanos(50);
+            there.lastArrival = Math.max(there.lastArrival, nanos);
         }
 
         int to() {
@@ -382,6 +410,7 @@ final class SimulatedNetwork {
 
         /// The end travels behind what was sent.
         private void sendEnd() {
+            there.lastArrival += endLagNanos;
             there.send(client.id(), to, () -> {
                 broken = true;
                 connections.remove(this);

@@ -29,10 +29,13 @@ import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.BrokerRegistrar.BrokerTiming;
 import io.moldau.broker.lifecycle.DirectoryEvidence;
+import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.RegistrationGate;
+import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.replica.AlterPartitionSender;
+import io.moldau.broker.replica.DirectoryAssignments;
 import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderState;
 import io.moldau.broker.replica.LeaderlessReplicas;
@@ -40,6 +43,7 @@ import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.Replication;
 import io.moldau.broker.replica.StrayLogs;
+import io.moldau.broker.replica.StrayReport;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.fetch.FetcherSettings;
 import io.moldau.broker.replica.fetch.ReplicaFetchers;
@@ -84,6 +88,7 @@ import io.moldau.wire.record.Compression;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +113,7 @@ final class SimulatedNode extends Machine {
 
     private static final long MAX_LAG_MS = 1_500;
     static final Path DISK = Path.of("/disk");
+    private static final Path DIRECTORY_ID = DISK.resolve("directory-id");
     private static final int PORT = 9092;
     private static final int REQUEST_TIMEOUT_MS = 2_000;
 
@@ -115,10 +121,18 @@ final class SimulatedNode extends Machine {
     private final Scenario scenario;
     private final SplittableRandom random;
     private final SimulatedStorage disk;
+    private final int brokerId;
     private @Nullable Process process;
 
     SimulatedNode(SimulatedCluster cluster, int id) {
+        this(cluster, id, id);
+    }
+
+    /// @param id the machine's address in the network
+    /// @param brokerId differs from `id` on a machine that runs a clone of another one's broker
+    SimulatedNode(SimulatedCluster cluster, int id, int brokerId) {
         super(cluster.scheduler(), "node-" + id, id);
+        this.brokerId = brokerId;
         this.cluster = cluster;
         this.scenario = cluster.scenario();
         this.random = cluster.scheduler().split();
@@ -144,6 +158,14 @@ final class SimulatedNode extends Machine {
             cluster.network().powered(id());
             process = new Process();
         }
+    }
+
+    /// Stored in the directory, so a copy has the same id and a wiped disk gets a new one.
+    private Uuid directoryId() throws IOException {
+        if (!disk.exists(DIRECTORY_ID)) {
+            disk.replace(DIRECTORY_ID, Uuid.random(random).toString().getBytes(StandardCharsets.UTF_8), true);
+        }
+        return Uuid.fromString(new String(disk.readAll(DIRECTORY_ID), StandardCharsets.UTF_8));
     }
 
     /// What becomes of the machine with its process.
@@ -218,6 +240,7 @@ final class SimulatedNode extends Machine {
             CoordinatorRuntime<GroupShard> groups,
             TransactionCoordinator transactions,
             ReplicaFetchers fetchers,
+            PositionWriter position,
             RequestRouter router) {}
 
     /// What a leader's node knows of other brokers.
@@ -272,7 +295,7 @@ final class SimulatedNode extends Machine {
                 fetches = null;
                 local = null;
             }
-            broker = scenario.isBroker(id()) ? newBroker() : null;
+            broker = scenario.isBroker(brokerId) ? newBroker() : null;
             if (broker != null) {
                 broker.fetcher().start();
                 broker.registrar().start();
@@ -316,6 +339,7 @@ final class SimulatedNode extends Machine {
 
         private Broker newBroker() {
             LogDirs logDirs;
+            Uuid directoryId;
             try {
                 // Made sound on this thread, not on threads of their own.
                 logDirs = LogDirs.open(
@@ -326,32 +350,38 @@ final class SimulatedNode extends Machine {
                                 1_000, 300_000, 5_000, () -> 86_400_000, 600_000, 0, 3_600_000, false, random.split()),
                         LogMetrics.NONE);
                 logDirs.logs().forEach(log -> log.open());
+                directoryId = directoryId();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            var seen = SeenMetadata.read(disk, List.of(DISK));
             var link = new ControllerLink(
-                    cluster.network(), SimulatedNode.this, scenario.controllers(), cluster::controllerAt);
+                    cluster.network(),
+                    SimulatedNode.this,
+                    scenario.controllers(),
+                    cluster::controllerAt,
+                    seen::position);
             var timer = thread("timer").asTimer();
             var background = SimulatedExecutor.pool(SimulatedNode.this, "background");
             var cache = new MetadataCache(timer);
             var memory = new HeapMemory();
             Uuid incarnation = Uuid.random(random);
-            var evidence = new DirectoryEvidence(id(), incarnation, logDirs);
+            var evidence = new DirectoryEvidence(brokerId, incarnation, logDirs);
             var registrar = new BrokerRegistrar(
                     TIMING,
                     link,
-                    id(),
+                    brokerId,
                     () -> {
-                        var request = registration(incarnation, logDirs.previousBrokerEpoch()).toBuilder();
+                        var request = registration(incarnation, directoryId, logDirs.previousBrokerEpoch()).toBuilder();
                         evidence.addTo(request);
                         return request.build();
                     },
                     thread("lifecycle"),
                     SimulatedNode.this);
             var alterPartition = new AlterPartitionSender(
-                    id(), registrar::brokerEpoch, link, SimulatedNode.this, timer, background, faults);
+                    brokerId, registrar::brokerEpoch, link, SimulatedNode.this, timer, background, faults);
             var partitions = new PartitionRegistry(
-                    id(),
+                    brokerId,
                     logDirs,
                     cache::image,
                     SimulatedNode.this,
@@ -364,6 +394,17 @@ final class SimulatedNode extends Machine {
                                     new KnownBrokers(cache))
                             .withTruncationGuard(new KeptRecords(logDirs, disk, hazards)));
             var leaderless = new LeaderlessReplicas(partitions, logDirs, hazards, registrar::heartbeatNow);
+            var assignments = new DirectoryAssignments(
+                    partitions,
+                    Map.of(DISK, directoryId),
+                    registrar::brokerEpoch,
+                    link,
+                    SimulatedNode.this,
+                    timer,
+                    background,
+                    faults);
+            var position = new PositionWriter(seen, disk, List.of(DISK), background);
+            registrar.keepTryingWhile(hazards::awaitsOperator);
             registrar.addToHeartbeats(evidence::addTo);
             registrar.addToHeartbeats(leaderless::addTo);
             var fetchers = new ReplicaFetchers(
@@ -412,7 +453,7 @@ final class SimulatedNode extends Machine {
                     TransactionCoordinatorConfig.DEFAULTS,
                     new TransactionCoordinator.Services(
                             coordinators(partitions, new TransactionRecordDecoder(), timer, background),
-                            new ProducerIds(id(), registrar::brokerEpoch, link),
+                            new ProducerIds(brokerId, registrar::brokerEpoch, link),
                             requests,
                             cache::image,
                             TransactionMetrics.NONE,
@@ -430,21 +471,32 @@ final class SimulatedNode extends Machine {
                     List.of(
                             cache,
                             new RegistrationGate(
-                                    id(),
+                                    brokerId,
                                     incarnation,
                                     List.of(
                                             evidence,
-                                            new StrayLogs(id(), logDirs),
+                                            new StrayLogs(brokerId, logDirs, seen::vouchesFor),
                                             new PartitionChangesPublisher(
                                                     partitions, (image, topic) -> scenario.settings(topic)),
+                                            assignments,
                                             fetchers,
                                             leaderless,
-                                            new GroupMetadataPublisher(id(), groups),
-                                            new TransactionMetadataPublisher(id(), transactions))),
+                                            new GroupMetadataPublisher(brokerId, groups),
+                                            new TransactionMetadataPublisher(brokerId, transactions),
+                                            position)),
                             registrar,
                             cache.notifier()));
             var fetcher = new MetadataFetcher(
-                    id(), CLUSTER, link, loader, cluster.scratch(id()), loaderThread, SimulatedNode.this);
+                    brokerId,
+                    CLUSTER,
+                    directoryId,
+                    link,
+                    loader,
+                    cluster.scratch(id()),
+                    loaderThread,
+                    SimulatedNode.this,
+                    seen::position,
+                    hazards);
             var routes = RequestRouter.builder();
             DataApis.register(
                     routes,
@@ -464,9 +516,16 @@ final class SimulatedNode extends Machine {
                     transactions,
                     cache::image,
                     group -> new TopicPartition(OffsetsTopic.NAME, groups.partitionFor(group)));
+            var strays = new StrayReport(logDirs, hazards);
             thread("maintenance")
                     .scheduleWithFixedDelay(
-                            () -> logDirs.runMaintenance(milliseconds()), 500, 500, TimeUnit.MILLISECONDS);
+                            () -> {
+                                logDirs.runMaintenance(milliseconds());
+                                strays.refresh();
+                            },
+                            500,
+                            500,
+                            TimeUnit.MILLISECONDS);
             if (scenario.compacts()) {
                 compact(logDirs);
             }
@@ -484,6 +543,7 @@ final class SimulatedNode extends Machine {
                     runtime,
                     transactions,
                     fetchers,
+                    position,
                     routes.build());
         }
 
@@ -532,12 +592,12 @@ final class SimulatedNode extends Machine {
                     5_000);
         }
 
-        private RegisterBrokerRequest registration(Uuid incarnation, long previousBrokerEpoch) {
+        private RegisterBrokerRequest registration(Uuid incarnation, Uuid directoryId, long previousBrokerEpoch) {
             return RegisterBrokerRequest.newBuilder()
                     .setClusterId(MetadataRecords.id(CLUSTER))
-                    .setBrokerId(id())
+                    .setBrokerId(brokerId)
                     .setIncarnationId(MetadataRecords.id(incarnation))
-                    .addLogDirs(MetadataRecords.id(new Uuid(7, id())))
+                    .addLogDirs(MetadataRecords.id(directoryId))
                     .setPreviousBrokerEpoch(previousBrokerEpoch)
                     .addEndpoints(EndpointRecord.newBuilder()
                             .setListener(LISTENER)
@@ -622,6 +682,7 @@ final class SimulatedNode extends Machine {
             }
             var parts = broker;
             parts.registrar().shutDown(true).thenRun(() -> {
+                parts.position().close();
                 parts.groups().close();
                 parts.transactions().close();
                 parts.fetchers().close();

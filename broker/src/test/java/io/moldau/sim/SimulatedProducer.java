@@ -203,9 +203,9 @@ final class SimulatedProducer extends SimulatedClient {
 
     private ByteBuffer bytes(Batch batch) {
         var builder = new BatchBuilder().producer(producerId, (short) 0, batch.firstSequence);
-        long now = milliseconds();
+        long timestamp = milliseconds() - cluster().scenario().recordAgeMs();
         for (int i = 0; i < batch.count; i++) {
-            builder.append(now, null, Payload.of(number, batch.firstSequence + i, padding));
+            builder.append(timestamp, null, Payload.of(number, batch.firstSequence + i, padding));
         }
         return builder.build();
     }

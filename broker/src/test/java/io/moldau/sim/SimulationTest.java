@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long SEEDS = 100;
+    private static final long AMBUSH_SEEDS = 4;
     private static final long OPERATOR_SEEDS = 20;
 
     /// Each seed runs on one thread; so many of them at a time.
@@ -40,6 +41,11 @@ class SimulationTest {
             return;
         }
         assertHold(0, Long.getLong("moldau.seeds", SEEDS));
+    }
+
+    @Test
+    void everySeedWithAnAmbushHolds() throws Exception {
+        assertHold(Ambush.FIRST_SEED, Long.getLong("moldau.ambush.seeds", AMBUSH_SEEDS));
     }
 
     @Test

@@ -50,6 +50,25 @@ public final class SimulatedQuorum implements MetadataQuorum {
         this.applied = applied;
     }
 
+    /// What the disks of all members hold at one moment.
+    public static final class Backup {
+
+        /// Of members that have never run.
+        public static final Backup EMPTY = new Backup(List.of(), 0, 0, List.of());
+
+        private final List<Entry> committed;
+        private final int term;
+        private final long firstKept;
+        private final List<Snapshots> snapshots;
+
+        private Backup(List<Entry> committed, int term, long firstKept, List<Snapshots> snapshots) {
+            this.committed = committed;
+            this.term = term;
+            this.firstKept = firstKept;
+            this.snapshots = snapshots;
+        }
+    }
+
     /// All members, and the log they agree on.
     public static final class Group {
 
@@ -148,6 +167,30 @@ public final class SimulatedQuorum implements MetadataQuorum {
             member.restart();
             members.set(id, member);
             return member;
+        }
+
+        public Backup backup() {
+            var snapshots = new ArrayList<Snapshots>();
+            for (SimulatedQuorum member : members) {
+                var copy = new Snapshots();
+                copy.put(member.snapshots);
+                snapshots.add(copy);
+            }
+            return new Backup(List.copyOf(committed), term, firstKept, snapshots);
+        }
+
+        /// Replaces the disks of all members, none of which may run.
+        public void restore(Backup backup) {
+            if (members.stream().anyMatch(member -> !member.closed)) {
+                throw new IllegalStateException("a member still runs");
+            }
+            committed.clear();
+            committed.addAll(backup.committed);
+            term = backup.term;
+            firstKept = backup.firstKept;
+            for (SimulatedQuorum member : members) {
+                member.snapshots.put(backup.snapshots.isEmpty() ? new Snapshots() : backup.snapshots.get(member.id));
+            }
         }
 
         /// Gives the group another leader, or the same in a new term. Some of what the old one appended is lost.
