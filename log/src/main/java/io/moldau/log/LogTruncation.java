@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.space.SpaceLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,8 +168,11 @@ final class LogTruncation {
     private void startAgain(long offset) throws IOException {
         // The journal must never say that the log starts below its first segment, nor expect records of segments that
         // are gone. So a start that moves up is noted before the segments go, and one that moves down after.
-        boolean movesDown = offset < content.state().view().logStartOffset();
-        if (!movesDown) {
+        // On a disk that is short of space the note comes first in either case, while its failure still changes
+        // nothing.
+        boolean noteAfter =
+                offset < content.state().view().logStartOffset() && home.space().level() == SpaceLevel.AMPLE;
+        if (!noteAfter) {
             try {
                 home.logStartAdvanced(offset);
             } catch (IOException e) {
@@ -180,7 +184,7 @@ final class LogTruncation {
         flush.beginAt(offset);
         var old = content.state().segments();
         doomAll(old);
-        if (movesDown) {
+        if (noteAfter) {
             home.sync();
             home.logStartAdvanced(offset);
         }
