@@ -1,6 +1,8 @@
 package io.moldau.metadata.quorum.admission;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
@@ -85,6 +87,7 @@ public final class Admission implements AutoCloseable {
     private final AdmissionSettings settings;
     private final AdmissionFiles files;
     private final Peers peers;
+    private final RecentLogs recentLogs = new RecentLogs();
     private final Time time;
     private final Hazards hazards;
     private final FaultHandler faults;
@@ -210,7 +213,8 @@ public final class Admission implements AutoCloseable {
             return CompletableFuture.failedFuture(e);
         }
         if (loop.isShutdown() || !openRequests.tryAcquire()) {
-            return CompletableFuture.failedFuture(new IOException("this controller is busy or stopping"));
+            return CompletableFuture.failedFuture(
+                    new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is busy or stopping."));
         }
         var response = new CompletableFuture<ByteBuffer>();
         later(0, () -> {
@@ -415,7 +419,7 @@ public final class Admission implements AutoCloseable {
         MemberState state = memberState();
         ControllerStatus own = status(state);
         peers.learn(result, own);
-        survey = result;
+        survey = recentLogs.complete(result, surveyedNanos);
         surveyed |= afterStart;
         if (!isWaiting()) {
             return;

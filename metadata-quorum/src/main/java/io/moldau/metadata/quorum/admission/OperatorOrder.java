@@ -26,7 +26,7 @@ public enum OperatorOrder {
     static @Nullable OperatorOrder take(Path directory) throws IOException {
         OperatorOrder taken = null;
         for (OperatorOrder order : values()) {
-            if (Files.deleteIfExists(order.file(directory))) {
+            if (Files.isDirectory(directory) && Files.deleteIfExists(order.file(directory))) {
                 taken = order;
             }
         }
