@@ -38,9 +38,8 @@ final class ForeignControllers implements AutoCloseable {
         hazards.raise(
                 Hazard.FOREIGN_CONTROLLER,
                 subject(chosen),
-                "The " + subject(chosen) + " has the metadata of another cluster, or of an older copy of this one, and"
-                        + " is not used. If other controllers have this cluster's metadata, keep them running, stop"
-                        + " that one, move its metadata directory away and start it again.");
+                "The " + subject(chosen)
+                        + " has metadata that does not contain what this node has seen, and is not used. Either it is of another cluster or an older copy, or this node has followed such a one. Keep every directory, and compare the controllers with 'moldau quorum status' before you take one out.");
         recheckLater(chosen, request.toBuilder().setMaxWaitMs(0).setMaxBytes(1).build());
     }
 

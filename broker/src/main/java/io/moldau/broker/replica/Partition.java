@@ -117,6 +117,9 @@ public final class Partition {
     /// since.
     private int fetchedFrom = -1;
 
+    /// Where the log ended when this process found it.
+    private final long endAtStart;
+
     private volatile boolean retired;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
@@ -130,6 +133,7 @@ public final class Partition {
         this.tail = services.tails().newTail();
         this.commits = new GroupCommit(() -> services.replication().flushers().apply(log.logDir()), this::force);
         LogView view = log.view();
+        this.endAtStart = view.logEndOffset();
         this.highWatermark = Math.clamp(log.highWatermark(), view.logStartOffset(), view.logEndOffset());
         this.tailMarks = new AppendMarks(TAIL_MARK_BYTES, view.logEndOffset());
         this.hotMarks = new AppendMarks(HOT_MARK_BYTES, view.logEndOffset());
@@ -919,7 +923,10 @@ public final class Partition {
         LogView view = log.view();
         long from = Math.max(offset, view.logStartOffset());
         long suspectUpTo = fetchedFrom == term.leaderId() && !mustForce() ? view.logEndOffset() : highWatermark;
-        if (from < suspectUpTo) {
+        // The stored high watermark trails by seconds after a kill, so it says nothing about a young log. A leader that
+        // shares no record with such a log has probably lost its own.
+        boolean wholeEarlierLog = from == view.logStartOffset() && from < Math.min(endAtStart, view.logEndOffset());
+        if (from < suspectUpTo || wholeEarlierLog) {
             services.replication().truncations().keep(log, from, term);
         }
     }

@@ -1,5 +1,6 @@
 package io.moldau.log.dir;
 
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +44,15 @@ public final class RunMarks {
         this.storage = storage;
         this.directories = List.copyOf(directories);
         this.previous = readAll();
+    }
+
+    /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
+    /// Broker epochs repeat in another history of the metadata, and would prove the wrong registration. The node must
+    /// not run.
+    public static void invalidate(LogStorage storage, Path directory) throws IOException {
+        storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
+        // No registration has epoch 0.
+        storage.replace(directory.resolve(MARK), new RunMark(0, 0, "", "").toBytes(), true);
     }
 
     public Previous previous() {

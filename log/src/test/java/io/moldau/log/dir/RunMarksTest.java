@@ -126,6 +126,17 @@ class RunMarksTest {
     }
 
     @Test
+    void anInvalidatedDirectoryProvesNeitherACleanStopNorARegistration() throws IOException {
+        run(storage, DATA).close(7);
+        RunMarks.invalidate(storage, DATA);
+        try (LogDirs dirs = open(storage, DATA)) {
+            assertThat(dirs.previousBrokerEpoch()).isEqualTo(-1);
+            assertThat(dirs.runMarks().previous()).isEqualTo(new Previous(0, false, false, 0));
+            assertThat(dirs.get(PARTITION.topicPartition()).logEndOffset()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aCorruptMarkProvesNothing() throws IOException {
         kill(run(storage, DATA));
         // Turns epoch 7 into 6.

@@ -39,6 +39,6 @@ final class PositionCheck {
         return new ApiError(
                 Errors.FENCED_LEADER_EPOCH,
                 "The controller's metadata lacks offset " + seen.offset() + " of term " + seen.term()
-                        + ", which the node has seen: the controller was restored from an older copy.");
+                        + ", which the node has seen: it was restored from an older copy, or the node has followed one that was.");
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.log.dir.RunMarks;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataPosition;
@@ -97,6 +98,7 @@ final class MetadataAcceptCommand implements Callable<Integer> {
         try (Closeable _ = storage.lock(directory.resolve(".lock"))) {
             MetadataPosition seen = PositionFile.read(storage, directory).orElse(MetadataPosition.NONE);
             if (forget && !seen.isNone()) {
+                RunMarks.invalidate(storage, directory);
                 storage.rename(directory.resolve(PositionFile.NAME), directory.resolve(PositionFile.NAME + ".old"));
                 storage.syncDirectory(directory);
             }

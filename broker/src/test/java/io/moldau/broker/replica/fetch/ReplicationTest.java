@@ -530,6 +530,23 @@ class ReplicationTest {
     }
 
     @Test
+    void aWholeLogIsCopiedAsideAlthoughAKillHasLostItsHighWatermark() {
+        start(7, 1, 1, 2);
+        broker(2).crash(false);
+        cluster.lead(1, List.of(1));
+        cluster.settle();
+        broker(1).produce("m1");
+        cluster.settle();
+        broker(1).crash(false);
+        cluster.lead(2, List.of(2));
+        broker(2).restart();
+        broker(1).restart();
+        cluster.pass(3000);
+        assertThat(broker(1).values()).isEmpty();
+        assertThat(copies(1)).hasSize(1);
+    }
+
+    @Test
     void anUncommittedTailIsTruncatedWithoutACopy() {
         start(7, 1, 1, 2);
         cluster.lead(1, List.of(1, 2));

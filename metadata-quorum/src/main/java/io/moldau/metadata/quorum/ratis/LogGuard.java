@@ -144,6 +144,7 @@ final class LogGuard {
     private String remedy() {
         return " This controller keeps its log and follows nobody. Do not delete " + directory
                 + ": it may be the only copy. To continue with it, stop the other controllers, move their metadata"
-                + " directories aside, start them, and run 'moldau quorum resume' on them.";
+                + " directories aside, start them, and run 'moldau quorum resume' on them. A node that has followed"
+                + " the other history then refuses this one: see 'moldau metadata accept --help'.";
     }
 }
