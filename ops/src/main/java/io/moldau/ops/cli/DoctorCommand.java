@@ -4,6 +4,7 @@ import io.moldau.ops.report.Diagnosis;
 import io.moldau.ops.report.Explanation;
 import io.moldau.ops.report.Finding;
 import io.moldau.ops.report.GroupReport;
+import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.report.Picture;
 import io.moldau.ops.report.QuorumReport;
 import io.moldau.ops.report.Scraped;
@@ -52,12 +53,20 @@ final class DoctorCommand extends ClusterCommand {
                     + " answers).")
     private List<URI> nodes = List.of();
 
+    /// Whether a node that was named refuses the metadata of its controllers.
+    private boolean metadataRefused;
+
     DoctorCommand(ToolContext context) {
         super(context);
     }
 
     @Override
     int run(Cluster cluster) {
+        List<Finding> ofNodes = nodes();
+        if (metadataRefused) {
+            // The cluster's requests would each wait for their timeout, and add nothing.
+            return told(ofNodes);
+        }
         context().note("looking at brokers and topics");
         ToolException misled =
                 Bootstrap.misled(options().properties(), context().machine());
@@ -65,7 +74,7 @@ final class DoctorCommand extends ClusterCommand {
             // Nothing that follows would be answered.
             List<Finding> all =
                     new ArrayList<>(List.of(Finding.problem(String.valueOf(misled.getMessage()), misled.remedy())));
-            all.addAll(nodes());
+            all.addAll(ofNodes);
             return told(all);
         }
         Picture picture = Pictures.of(cluster, cluster.topicNames());
@@ -84,7 +93,7 @@ final class DoctorCommand extends ClusterCommand {
         findings.addAll(Diagnosis.partitions(picture));
         context().note("looking at groups");
         findings.addAll(groups(cluster, picture));
-        findings.addAll(nodes());
+        findings.addAll(ofNodes);
         if (Math.max(1, nodes.size()) < picture.brokers().size()) {
             context().note("hazards are seen only on the nodes that are named with --node");
         }
@@ -156,6 +165,8 @@ final class DoctorCommand extends ClusterCommand {
                 findings.add(asked.refused(node, "say how it is", ready));
                 continue;
             }
+            metadataRefused |= !nodes.isEmpty()
+                    && HazardReport.read(ready.body()).stream().anyMatch(HazardReport::isRefusedMetadata);
             var metrics = new Scraped(asked.ask(node, "/metrics").body());
             OptionalDouble clock = metrics.value("moldau_node_time_seconds");
             long ahead = clock.isPresent()

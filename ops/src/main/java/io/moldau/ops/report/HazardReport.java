@@ -1,5 +1,6 @@
 package io.moldau.ops.report;
 
+import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.ops.json.JsonText;
 import java.util.ArrayList;
@@ -43,6 +44,10 @@ public record HazardReport(String kind, String subject, String text, boolean blo
             }
         }
         return reports;
+    }
+
+    public boolean isRefusedMetadata() {
+        return kind.equals(Hazard.FOREIGN_METADATA.label()) || kind.equals(Hazard.STALE_METADATA.label());
     }
 
     /// @param node such as `The node at http://broker1:9644`
