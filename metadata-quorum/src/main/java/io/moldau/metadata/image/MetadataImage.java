@@ -90,8 +90,21 @@ public record MetadataImage(
                 provenance, features, cluster, fewer, configs, producerIds, security, quotas, openTransaction, history);
     }
 
-    /// Whether the other image holds the same metadata, wherever it stands in the log.
+    /// Whether the other image holds the same metadata, wherever it stands in the log and whatever its history.
     public boolean sameContents(MetadataImage other) {
-        return withProvenance(MetadataProvenance.EMPTY).equals(other.withProvenance(MetadataProvenance.EMPTY));
+        return contents().equals(other.contents());
+    }
+
+    private MetadataImage contents() {
+        return new MetadataImage(
+                MetadataProvenance.EMPTY,
+                features,
+                cluster,
+                topics,
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction);
     }
 }

@@ -393,6 +393,7 @@ class MetadataFetchTest {
         random = new SplittableRandom(seed);
         group = new SimulatedQuorum.Group(2, random.split(), 1 << 20, 1 + random.nextInt(10));
         bootstrap();
+        activate(1);
         var channels = List.of(new Channel(service(0)), new Channel(service(1)));
         var follower = new Follower();
         ManualEventLoop loop = loop();
@@ -436,6 +437,7 @@ class MetadataFetchTest {
             time.advanceMillis(2000);
         }
         assertThat(follower.image.sameContents(image())).isTrue();
+        assertThat(follower.image.history()).isEqualTo(image().history());
         assertThat(fetcher.whenCaughtUp()).isCompleted();
         assertThat(fetcher.appliedIndex()).isEqualTo(group.committedIndex());
         assertThat(faults.faults()).isEmpty();
