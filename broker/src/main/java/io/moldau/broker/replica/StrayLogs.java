@@ -28,9 +28,8 @@ import org.slf4j.LoggerFactory;
 /// `-stray` and kept; [StrayReport] reports those.
 ///
 /// Looks once, at the first metadata that is younger than this process's registration. A log that is still being
-/// checked
-/// after a crash is looked at when that is over. Runs on the metadata loader's thread, before the partitions get their
-/// roles.
+/// checked after a crash is looked at when that is over. Runs on the metadata loader's thread, before the partitions
+/// get their roles.
 public final class StrayLogs implements MetadataPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);

@@ -191,7 +191,7 @@ class LogDirsTest {
     }
 
     @Test
-    void aLogOfAnEarlierTopicGoesAway() throws Exception {
+    void aLogOfAnotherTopicOfTheSameNameIsSetAside() throws Exception {
         var dirs = open(FIRST);
         append(dirs.getOrCreate(partition(0), LogConfig.DEFAULTS));
         dirs.close();
@@ -204,9 +204,8 @@ class LogDirsTest {
         dirs = open(FIRST);
         assertThat(dirs.getOrCreate(later, LogConfig.DEFAULTS).view().logEndOffset())
                 .isEqualTo(1);
-        assertThat(simulated.list(FIRST)).anyMatch(name -> name.endsWith("-delete"));
         dirs.runMaintenance(time.milliseconds());
-        assertThat(simulated.list(FIRST)).noneMatch(name -> name.endsWith("-delete"));
+        assertThat(dirs.strays().get(FIRST)).singleElement().asString().startsWith("topic-0.");
     }
 
     @Test

@@ -50,8 +50,7 @@ public interface NodeToController {
     CompletableFuture<Message> forward(ControllerContext context, Message request);
 
     /// The same for a node that has seen this metadata. A controller whose metadata lacks it responds with
-    /// NOT_CONTROLLER,
-    /// as it does to the other requests, which carry the position themselves.
+    /// NOT_CONTROLLER, as it does to the other requests, which carry the position themselves.
     default CompletableFuture<Message> forward(ControllerContext context, Message request, MetadataPosition seen) {
         return forward(context, request);
     }

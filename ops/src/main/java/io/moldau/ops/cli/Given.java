@@ -28,7 +28,7 @@ final class Given {
             if (text.startsWith("-")) {
                 String span = text.substring(1).toUpperCase(Locale.ROOT);
                 String iso = span.startsWith("P") ? span : span.endsWith("D") ? "P" + span : "PT" + span;
-                return Math.max(0, nowMs - TimeUnit.MILLISECONDS.convert(Duration.parse(iso)));
+                return nowMs - TimeUnit.MILLISECONDS.convert(Duration.parse(iso));
             }
             if (!text.contains("T")) {
                 return LocalDate.parse(text)

@@ -114,7 +114,7 @@ final class SettingsFaults {
         settings(
                 "node-is-no-voter",
                 "a controller that `controller.quorum.voters` does not name",
-                List.of("controller.quorum.voters=2@two:9093", "node.id=1", "Add 1@host:port"),
+                List.of("controller.quorum.voters=2@two:9093", "node.id=1", "add 1@host:port"),
                 "controller.quorum.voters=2@two:9093",
                 "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093");
         settings(

@@ -93,7 +93,8 @@ final class SmallVolume implements AutoCloseable {
             while (more > 0) {
                 int size = (int) Math.min(PIECE, more);
                 file.write(piece, 0, size);
-                more -= size;
+                // A node may be writing to the volume too.
+                more = Math.min(more - size, freeBytes() - bytes);
             }
             if (bytes == 0) {
                 fill(file, piece);

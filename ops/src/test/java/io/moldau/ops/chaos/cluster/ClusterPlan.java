@@ -29,6 +29,7 @@ public final class ClusterPlan {
     private final Map<String, String> common = new TreeMap<>();
     private String heap;
     private boolean dynamicQuorum;
+    private boolean metadataApart;
     private int directories = 1;
     private IntFunction<Map<String, String>> environment = _ -> Map.of();
     private boolean peerListener;
@@ -115,6 +116,12 @@ public final class ClusterPlan {
         return this;
     }
 
+    /// Controllers keep the metadata in a directory of its own.
+    public ClusterPlan metadataApart() {
+        metadataApart = true;
+        return this;
+    }
+
     /// The quorum begins with its first controller alone, and the others join it (KIP-853). Which one that is says the
     /// format step of the reference; one of ours founds a quorum when it knows of no others.
     public ClusterPlan dynamicQuorum() {
@@ -178,6 +185,11 @@ public final class ClusterPlan {
             settings.put("controller.quorum.voters", controllers(other -> other + "@"));
         }
         listeners(address(id), shape, settings);
+        if (metadataApart && shape.controller) {
+            settings.put(
+                    "metadata.log.dir",
+                    folder.resolve("node-" + id).resolve("data-metadata").toString());
+        }
         if (directories > 1) {
             settings.put(
                     "log.dirs",
