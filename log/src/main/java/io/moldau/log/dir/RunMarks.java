@@ -47,7 +47,8 @@ public final class RunMarks {
     }
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
-    /// Broker epochs repeat in another history of the metadata, and would prove the wrong registration. The node must
+    /// Broker epochs repeat in another history of the metadata, and would prove the wrong registration. The node
+    must
     /// not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));

@@ -53,7 +53,9 @@ class ExplainIT {
                     .contains("none of its replicas is on a broker that serves")
                     .contains("broker " + leader + " is registered and does not serve (fenced)");
 
+            // Both are eligible, so the first one back leads.
             cluster.node(leader).start();
+            awaitExplanation(cluster, "orders-0 takes no writes with acks=all: 1 of 2");
             cluster.node(follower).start();
             awaitExplanation(cluster, "ok: orders-0 is well");
         }

@@ -75,6 +75,7 @@ public final class Hazards {
                         Hazard.STALE_METADATA,
                         Hazard.QUORUM_NOT_FOUNDED,
                         Hazard.VOTER_RECOVERING,
+                        Hazard.NO_QUORUM,
                         Hazard.VOTERS_MISMATCH)
                 .anyMatch(kind -> count(kind) > 0);
     }

@@ -33,6 +33,15 @@ class HazardsTest {
     }
 
     @Test
+    void aControllerWithoutAQuorumWaitsAndABrokerWithoutAControllerDoesNot() {
+        hazards.raise(Hazard.WAITING_FOR_CONTROLLER, "", "none");
+        assertThat(hazards.awaitsOperator()).isFalse();
+
+        hazards.raise(Hazard.NO_QUORUM, "", "none");
+        assertThat(hazards.awaitsOperator()).isTrue();
+    }
+
+    @Test
     void subjectsOfOneKindAreBounded() {
         for (int i = 0; i < 2 * Hazards.MAX_SUBJECTS; i++) {
             hazards.raise(Hazard.DUPLICATE_BROKER, "broker " + i, "twice");
