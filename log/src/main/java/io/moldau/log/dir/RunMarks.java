@@ -48,8 +48,7 @@ public final class RunMarks {
 
     /// Makes the next start report the directory as replaced, so that no controller counts its replicas as complete.
     /// Broker epochs repeat in another history of the metadata, and would prove the wrong registration. The node
-    must
-    /// not run.
+    /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
         // No registration has epoch 0.
