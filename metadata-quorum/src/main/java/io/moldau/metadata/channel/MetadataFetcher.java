@@ -60,6 +60,7 @@ public final class MetadataFetcher implements AutoCloseable {
     private volatile long heardNanos;
     // Event loop
     private int lastTerm;
+    private MetadataPosition lastLoaded = MetadataPosition.NONE;
     private long backoffMs = MIN_BACKOFF_MS;
     private final Repeats failures = new Repeats();
     private long catchUpTo = -1;
@@ -161,7 +162,9 @@ public final class MetadataFetcher implements AutoCloseable {
             return;
         }
         NodeToController channel = channels.current();
-        MetadataPosition position = seen.get();
+        // A node without a stored position must still not continue its image with another history.
+        MetadataPosition stored = seen.get();
+        MetadataPosition position = stored.isNone() ? lastLoaded : stored;
         FetchMetadataRequest request = FetchMetadataRequest.newBuilder()
                 .setClusterId(MetadataRecords.id(clusterId))
                 .setIncarnation(MetadataRecords.id(
@@ -235,6 +238,9 @@ public final class MetadataFetcher implements AutoCloseable {
         }
         if (response.getEntriesCount() > 0) {
             loader.entries(response.getEntriesList());
+            if (seen.get().isNone()) {
+                lastLoaded = MetadataPosition.of(loader.image());
+            }
             lastTerm = response.getEntries(response.getEntriesCount() - 1).getTerm();
         }
         advance(response.getNextIndex());
