@@ -59,7 +59,10 @@ final class AdmissionRules {
         Optional<ControllerStatus> witness =
                 all.stream().filter(status -> !status.getEvidence().isEmpty()).findFirst();
         if (witness.isPresent()) {
-            return new Wait(Hazard.QUORUM_NOT_FOUNDED, existedBefore(settings, witness.get()));
+            String silent = survey.absent().isEmpty()
+                    ? ""
+                    : "Start the controllers at " + sorted(survey.absent()) + " first: they may have the log. ";
+            return new Wait(Hazard.QUORUM_NOT_FOUNDED, silent + existedBefore(settings, witness.get()));
         }
         if (!survey.absent().isEmpty()) {
             return new Wait(Hazard.QUORUM_NOT_FOUNDED, absent(settings, survey));
