@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -141,13 +142,14 @@ class StrayLogsTest {
     void retentionWaitsForTheSettingsOfTheTopic() {
         var partition = new TopicPartition("kept", 0);
         time.advanceMillis(Duration.ofDays(30).toMillis());
-        logs.get(partition).setHighWatermark(1);
+        var log = Objects.requireNonNull(logs.get(partition));
+        log.setHighWatermark(1);
         logs.runRetention(time.milliseconds());
-        assertThat(logs.get(partition).logStartOffset()).isZero();
+        assertThat(log.logStartOffset()).isZero();
 
         logs.getOrCreate(new TopicIdPartition(kept, partition), LogConfig.DEFAULTS);
         logs.runRetention(time.milliseconds());
-        assertThat(logs.get(partition).logStartOffset()).isEqualTo(1);
+        assertThat(log.logStartOffset()).isEqualTo(1);
     }
 
     @Test

@@ -132,7 +132,8 @@ class RunMarksTest {
         try (LogDirs dirs = open(storage, DATA)) {
             assertThat(dirs.previousBrokerEpoch()).isEqualTo(-1);
             assertThat(dirs.runMarks().previous()).isEqualTo(new Previous(0, false, false, 0));
-            assertThat(dirs.get(PARTITION.topicPartition()).logEndOffset()).isEqualTo(1);
+            assertThat(dirs.getOrCreate(PARTITION, LogConfig.DEFAULTS).logEndOffset())
+                    .isEqualTo(1);
         }
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 
 /// Draws an operator's bad days for three nodes whose metadata and records are on separate disks. Each day leaves a
@@ -183,7 +184,7 @@ final class OperatorFaults {
     }
 
     private void moveController(NodeHandle moved) {
-        String old = moved.plan().settings().get("listeners").replaceFirst(".*CONTROLLER://", "");
+        String old = moved.plan().settings().getOrDefault("listeners", "").replaceFirst(".*CONTROLLER://", "");
         String fresh = moved.plan().address() + ":" + NodeProcess.freePort();
         for (NodeHandle node : cluster.nodes()) {
             node.plan().settings().replaceAll((_, value) -> value.replace(old, fresh));
@@ -229,7 +230,7 @@ final class OperatorFaults {
     }
 
     private static Path metadata(NodeHandle node) {
-        return Path.of(node.plan().settings().get("metadata.log.dir"));
+        return Path.of(Objects.requireNonNull(node.plan().settings().get("metadata.log.dir")));
     }
 
     private static Path backupOf(Path directory) throws IOException {
