@@ -202,7 +202,8 @@ public final class OperatorDay implements Callable<Optional<String>> {
             Set<String> before = onDisk.computeIfAbsent(id, _ -> new HashSet<>());
             for (String key : acknowledged) {
                 // Twice: entries are copied to a new file before they are truncated, which one look can miss.
-                if (holds(quorum.directory(id), key) || holds(quorum.directory(id), key)) {
+                boolean seenAtOnce = holds(quorum.directory(id), key);
+                if (seenAtOnce || holds(quorum.directory(id), key)) {
                     before.add(key);
                 } else if (before.contains(key)) {
                     throw new Violation("voter " + id + " has destroyed the acknowledged " + key);
