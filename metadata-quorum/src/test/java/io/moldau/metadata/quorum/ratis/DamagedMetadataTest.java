@@ -194,7 +194,10 @@ class DamagedMetadataTest {
         var found = new TreeMap<String, byte[]>();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
-                if (!file.endsWith("in_use.lock")) {
+                // The marks of the admission are empty, and go a moment after the first commit.
+                if (!file.endsWith("in_use.lock")
+                        && !file.endsWith("founder.mark")
+                        && !file.endsWith("recovering.mark")) {
                     found.put(directory.relativize(file).toString(), Files.readAllBytes(file));
                 }
             }
