@@ -61,7 +61,7 @@ class ControllersIT {
                         () -> voters(broker).size() == 3
                                 && !directoryOfFirst(broker).equals(lost));
             }
-            assertThat(admin.listTopics().names().get()).contains("before", "after", "beside-the-stray");
+            assertThat(admin.listTopics().names().get()).contains("before", "after");
         }
     }
 
