@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Calls of a running node that fail, fall short or take long, by what they do and to which file. One thread.
-final class DiskFaults {
+public final class DiskFaults {
 
     /// What a node asks the system for.
-    enum Call {
+    public enum Call {
         WRITE,
         FORCE,
         OPEN,
@@ -25,7 +25,7 @@ final class DiskFaults {
     }
 
     /// What comes of it.
-    sealed interface Outcome {
+    public sealed interface Outcome {
 
         String words();
 
@@ -59,7 +59,7 @@ final class DiskFaults {
     /// @param skip how many such calls pass first
     /// @param count how many are hit; 0: all from then on
     /// @param path a part of the file's path
-    record Rule(Call call, Outcome outcome, int skip, int count, String path) {
+    public record Rule(Call call, Outcome outcome, int skip, int count, String path) {
         private String line() {
             return String.join(
                     " ",
@@ -87,7 +87,7 @@ final class DiskFaults {
     }
 
     /// From now on these and no others. At most eight.
-    void set(Rule... rules) throws IOException {
+    public void set(Rule... rules) throws IOException {
         clear();
         var text = List.of(rules).stream().map(Rule::line).collect(Collectors.joining("\n"));
         put(ByteBuffer.wrap((text + "\n\0").getBytes(StandardCharsets.US_ASCII)), 4);
@@ -96,12 +96,12 @@ final class DiskFaults {
     }
 
     /// No more faults.
-    void clear() throws IOException {
+    public void clear() throws IOException {
         put(number(0), 0);
     }
 
     /// How many calls the rule of this number has hit since it was set.
-    int hits(int rule) throws IOException {
+    public int hits(int rule) throws IOException {
         var hits = ByteBuffer.allocate(4).order(ByteOrder.nativeOrder());
         try (var channel = FileChannel.open(file, READ)) {
             channel.read(hits, HITS_AT + 4L * rule);

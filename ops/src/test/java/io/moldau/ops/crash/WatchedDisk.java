@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /// What stands between one node's process and its files: `src/test/native/disk.c`, preloaded. It notes what is not
 /// durable yet, for [PowerCut], and spoils calls, for [DiskFaults]. One thread.
-final class WatchedDisk {
+public final class WatchedDisk {
 
     private static final int SYNC_US = 500;
 
@@ -30,23 +30,23 @@ final class WatchedDisk {
     }
 
     /// Whether there is a compiler to build the library with, and a system that takes it.
-    static boolean isPossible() {
+    public static boolean isPossible() {
         return Preloaded.isPossible() && Files.exists(Path.of("/proc/sys/kernel/random/boot_id"));
     }
 
     /// Builds the library in the folder.
-    static Path library(Path folder) throws IOException, InterruptedException {
+    public static Path library(Path folder) throws IOException, InterruptedException {
         return Preloaded.build("disk", folder);
     }
 
     /// @param data the node's folder; others beside it whose names begin alike are watched too
     /// @param notes a folder on the same file system for what is noted
-    static WatchedDisk of(Path library, Path data, Path notes) throws IOException {
+    public static WatchedDisk of(Path library, Path data, Path notes) throws IOException {
         return new WatchedDisk(library, data, notes, SYNC_US);
     }
 
     /// What the process is to be started with.
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD", library.toString(),
                 "DISK_ROOT", data.toString(),
@@ -58,7 +58,7 @@ final class WatchedDisk {
                 "DISK_SYNC_US", Integer.toString(syncUs));
     }
 
-    DiskFaults faults() {
+    public DiskFaults faults() {
         return faults;
     }
 

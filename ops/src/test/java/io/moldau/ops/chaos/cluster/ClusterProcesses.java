@@ -36,6 +36,25 @@ public final class ClusterProcesses implements AutoCloseable {
 
     /// Starts some of the nodes; the others may be started later.
     public static ClusterProcesses start(ClusterPlan plan, List<Integer> first) throws IOException {
+        var cluster = prepare(plan);
+        try {
+            first.forEach(id -> cluster.node(id).start());
+            int brokers = (int) first.stream()
+                    .filter(id -> cluster.node(id).plan().broker())
+                    .count();
+            cluster.await(
+                    "all brokers to be known",
+                    START,
+                    () -> cluster.view.brokers().size() == brokers);
+            return cluster;
+        } catch (Throwable e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /// Creates the nodes' folders and starts no node.
+    public static ClusterProcesses prepare(ClusterPlan plan) throws IOException {
         var cluster = new ClusterProcesses(plan);
         try {
             Runtime.getRuntime().addShutdownHook(cluster.onExit);
@@ -47,14 +66,6 @@ public final class ClusterProcesses implements AutoCloseable {
                 network.owners(cluster::ownerOf);
             }
             plan.openLinks();
-            first.forEach(id -> cluster.node(id).start());
-            int brokers = (int) first.stream()
-                    .filter(id -> cluster.node(id).plan().broker())
-                    .count();
-            cluster.await(
-                    "all brokers to be known",
-                    START,
-                    () -> cluster.view.brokers().size() == brokers);
             return cluster;
         } catch (Throwable e) {
             cluster.close();

@@ -6,7 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The process of one node, or the place where it was. Any thread; the test's thread starts and ends it.
@@ -15,8 +19,9 @@ public final class NodeHandle {
     private static final long STOP_SECONDS = 60;
 
     private final Subject subject;
-    private final NodePlan plan;
     private final Path log;
+    private volatile NodePlan plan;
+    private volatile @Nullable Path launcher;
     private volatile @Nullable Process process;
 
     NodeHandle(Subject subject, NodePlan plan) {
@@ -49,6 +54,29 @@ public final class NodeHandle {
         subject.prepare(plan);
     }
 
+    /// Changes the settings of later starts. The ports and addresses that the plan reports stay as they were.
+    public void reconfigure(Consumer<Map<String, String>> change) {
+        var settings = new TreeMap<>(plan.settings());
+        change.accept(settings);
+        plan = plan.withSettings(settings);
+    }
+
+    /// Later starts use this launcher, such as that of another release.
+    public void useLauncher(Path other) {
+        launcher = other;
+    }
+
+    /// The exit status of its last process; empty while that runs.
+    public OptionalInt exitStatus() {
+        var last = process;
+        return last == null || last.isAlive() ? OptionalInt.empty() : OptionalInt.of(last.exitValue());
+    }
+
+    /// All that its processes have printed.
+    public String output() {
+        return String.join("\n", lastWords(Integer.MAX_VALUE));
+    }
+
     /// Starts it and does not wait until it serves.
     public void start() {
         if (alive()) {
@@ -56,6 +84,10 @@ public final class NodeHandle {
         }
         var command = new ArrayList<>(plan.enter());
         command.addAll(subject.command(plan));
+        var other = launcher;
+        if (other != null) {
+            command.set(plan.enter().size(), other.toString());
+        }
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -31,6 +31,24 @@ public record NodePlan(
         Map<String, String> environment,
         List<String> referenceFormat) {
 
+    NodePlan withSettings(Map<String, String> other) {
+        return new NodePlan(
+                id,
+                broker,
+                controller,
+                address,
+                enter,
+                folder,
+                clientPort,
+                peerPort,
+                controllerPort,
+                adminUrl,
+                heap,
+                other,
+                environment,
+                referenceFormat);
+    }
+
     /// Where it keeps topics and metadata.
     public Path data() {
         return folder.resolve("data");
