@@ -142,7 +142,7 @@ final class BrokerRole {
         var _ = registrar
                 .expelled()
                 .thenAccept(reason -> services.faults().handle("broker registration", new StartException(reason)));
-        closings.add("logs", () -> logDirs.close(registrar.brokerEpoch()));
+        closings.add("logs", () -> logDirs.close(epochOfLogs()));
         base.spaces().watch(logDirs.spaces(), logDirs::logs, this::directoriesFull);
         FlushThreads flushers =
                 closings.opened("flush threads", new FlushThreads(config.get(MoldauKeys.FLUSH_THREADS)));
@@ -181,6 +181,12 @@ final class BrokerRole {
         this.fetchSessions = new FetchSessions(
                 config.get(ReplicationKeys.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS), services.random());
         this.shareDelivery = new ShareDelivery(config, services, base, coordinators.shareGroupState());
+    }
+
+    /// A process that never registered, as when it refused its controllers, leaves the logs as its predecessor did.
+    private long epochOfLogs() {
+        long epoch = registrar.brokerEpoch();
+        return epoch >= 0 || registrar.wasRegistered() ? epoch : logDirs.previousBrokerEpoch();
     }
 
     private static Map<Path, Uuid> byAbsolutePath(Map<Path, Uuid> directoryIds) {

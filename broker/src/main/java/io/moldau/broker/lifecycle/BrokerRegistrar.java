@@ -61,8 +61,7 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// The controller's, to be repeated in heartbeats; 0 if there is none. Owned by the executor.
     private long challenge;
 
-    /// Owned by the executor.
-    private boolean wasRegistered;
+    private volatile boolean wasRegistered;
 
     private final List<Consumer<BrokerHeartbeatRequest.Builder>> heartbeatParts = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> expelled = new CompletableFuture<>();
@@ -135,6 +134,11 @@ public final class BrokerRegistrar implements MetadataPublisher {
     /// The epoch of the current registration, -1 if there is none.
     public long brokerEpoch() {
         return brokerEpoch;
+    }
+
+    /// Whether this process has had a registration.
+    public boolean wasRegistered() {
+        return wasRegistered;
     }
 
     /// Whether the controller keeps this broker from serving.

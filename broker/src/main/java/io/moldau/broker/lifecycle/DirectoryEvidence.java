@@ -44,6 +44,12 @@ public final class DirectoryEvidence implements MetadataPublisher {
                         .setSameFiles(previous.sameFiles())
                         .setWriteCount(previous.writeCount()))
                 .setMissingReplicasTruncated(logs.missingFolders().size() > MAX_MISSING);
+        if (previous.wasInvalidated()) {
+            registration.setAbandonedLeaderEpoch(logs.logs().stream()
+                    .mapToInt(log -> log.view().latestEpoch())
+                    .max()
+                    .orElse(-1));
+        }
         logs.missingFolders().stream()
                 .limit(MAX_MISSING)
                 .forEach(id -> registration.addMissingReplicas(ReplicaId.newBuilder()

@@ -610,7 +610,11 @@ public final class Partition {
             long offset,
             long startOffset,
             int currentLeaderEpoch,
-            int lastFetchedEpoch) {}
+            int lastFetchedEpoch) {
+
+        /// In place of `lastFetchedEpoch`: the follower reads a batch to compare it, and confirms nothing.
+        public static final int COMPARING = -2;
+    }
 
     /// A follower fetches: its position is noted, if its log agrees with this one up to there, and
     /// the high watermark follows. Reads up to the end of the log.
@@ -629,6 +633,9 @@ public final class Partition {
             PartitionRead parted = checkPosition(fetch.offset(), fetch.lastFetchedEpoch(), log.view());
             if (parted != null) {
                 return parted;
+            }
+            if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
+                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
             }
             LeaderState state = ((Role.Leader) now).state();
             noteFollower(state, fetch);
@@ -893,6 +900,18 @@ public final class Partition {
                         term.leaderEpoch());
             }
             keepAcknowledged(term, offset);
+            log.truncateTo(offset);
+            afterCut();
+        });
+    }
+
+    /// Truncates the log at `offset`, from where it holds records of another history of the metadata than the leader's.
+    /// Any of them may have been acknowledged there, so all are kept in a copy. Waits for the disk.
+    public void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            if (offset < log.view().logEndOffset()) {
+                services.replication().truncations().keep(log, offset, term);
+            }
             log.truncateTo(offset);
             afterCut();
         });

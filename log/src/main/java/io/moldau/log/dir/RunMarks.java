@@ -23,6 +23,9 @@ public final class RunMarks {
     static final String MARK = "moldau-run";
     static final String WITNESS = "moldau-run-witness";
 
+    /// No registration has this broker epoch.
+    private static final long INVALIDATED = 0;
+
     private static final Logger LOG = LoggerFactory.getLogger(RunMarks.class);
 
     /// What the directories recorded when they were opened.
@@ -31,7 +34,13 @@ public final class RunMarks {
     /// @param sameBoot whether all have a mark that was written since the machine last started
     /// @param sameFiles whether all have the witness that was written with the mark
     /// @param writeCount the lowest of their marks
-    public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {}
+    public record Previous(long brokerEpoch, boolean sameBoot, boolean sameFiles, long writeCount) {
+
+        /// Whether a directory was [invalidated][RunMarks#invalidate] and the broker has not registered since.
+        public boolean wasInvalidated() {
+            return brokerEpoch == INVALIDATED;
+        }
+    }
 
     private final LogStorage storage;
     private final List<LogDirectory> directories;
@@ -51,8 +60,7 @@ public final class RunMarks {
     /// must not run.
     public static void invalidate(LogStorage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(CleanShutdownMarker.FILE_NAME));
-        // No registration has epoch 0.
-        storage.replace(directory.resolve(MARK), new RunMark(0, 0, "", "").toBytes(), true);
+        storage.replace(directory.resolve(MARK), new RunMark(INVALIDATED, 0, "", "").toBytes(), true);
     }
 
     public Previous previous() {

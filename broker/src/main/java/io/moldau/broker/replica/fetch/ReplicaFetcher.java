@@ -19,6 +19,7 @@ import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
 import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchRequestData.FetchPartition;
 import io.moldau.wire.message.FetchRequestData.FetchTopic;
@@ -111,6 +112,9 @@ final class ReplicaFetcher {
         /// Waits for the throttle.
         private boolean heldBack;
 
+        /// Whether its records were compared with those of this term's leader.
+        private boolean compared;
+
         Followed(Key key, Partition partition, FollowerTerm term) {
             this.key = key;
             this.partition = partition;
@@ -120,7 +124,11 @@ final class ReplicaFetcher {
         /// Its state if it fetches, else null.
         @Nullable
         FetcherState fetching() {
-            return state != null && state.phase() == Phase.FETCHING && !heldBack ? state : null;
+            return state != null && state.phase() == Phase.FETCHING && !heldBack && !needsComparison() ? state : null;
+        }
+
+        boolean needsComparison() {
+            return !compared && state != null && EpochGenerations.differ(state.lastFetchedEpoch(), term.leaderEpoch());
         }
 
         /// Whether it fetches from elsewhere than the leader was told, or its log begins elsewhere.
@@ -150,6 +158,12 @@ final class ReplicaFetcher {
     private final Set<Followed> heldBack = new LinkedHashSet<>();
 
     private long throttleOpensNanos;
+
+    /// Those that must compare their records with the leader's before they fetch.
+    private final Set<Followed> uncompared = new LinkedHashSet<>();
+
+    private @Nullable LogComparisons comparisons;
+    private boolean comparing;
 
     /// In the session, and to be taken out of it.
     private final Set<Key> toForget = new LinkedHashSet<>();
@@ -240,6 +254,7 @@ final class ReplicaFetcher {
             touched.clear();
             backingOff.clear();
             heldBack.clear();
+            uncompared.clear();
             if (wakeUp != null) {
                 wakeUp.cancel();
                 wakeUp = null;
@@ -253,6 +268,7 @@ final class ReplicaFetcher {
         touched.remove(gone);
         backingOff.remove(gone);
         heldBack.remove(gone);
+        uncompared.remove(gone);
         if (gone.told != null) {
             toForget.add(gone.key);
         }
@@ -265,6 +281,11 @@ final class ReplicaFetcher {
             backingOff.add(it);
         } else {
             backingOff.remove(it);
+        }
+        if (it.needsComparison()) {
+            uncompared.add(it);
+        } else if (!uncompared.isEmpty()) {
+            uncompared.remove(it);
         }
         if (state.phase() == Phase.FAILED) {
             LOG.error(
@@ -291,9 +312,50 @@ final class ReplicaFetcher {
         }
         endBackOffs(now);
         endThrottling(now);
+        compareNext(where);
         boolean mayWaitBehind = sessionId != 0 && inFlight.size() < MOST_IN_FLIGHT && hasNews();
         if (inFlight.isEmpty() ? fetchesAny() : mayWaitBehind) {
             send(where);
+        }
+    }
+
+    private void compareNext(Endpoint where) {
+        if (comparing) {
+            return;
+        }
+        if (uncompared.isEmpty()) {
+            closeComparisons();
+            return;
+        }
+        for (Followed it : uncompared) {
+            FetcherState state = it.state;
+            if (state != null && state.phase() == Phase.FETCHING) {
+                if (comparisons == null) {
+                    comparisons = new LogComparisons(
+                            services.endpoints().connect(leaderId, where.host(), where.port()), services);
+                }
+                comparing = true;
+                comparisons.compare(
+                        it.partition,
+                        it.term,
+                        outcome -> mailbox.submit(() -> {
+                            comparing = false;
+                            it.compared = outcome instanceof FollowerOutcome.Position;
+                            if (outcome instanceof FollowerOutcome.Failed failed
+                                    && failed.error() == Errors.NETWORK_EXCEPTION) {
+                                closeComparisons();
+                            }
+                            applied(it, state, 0, outcome);
+                        }));
+                return;
+            }
+        }
+    }
+
+    private void closeComparisons() {
+        if (comparisons != null) {
+            comparisons.close();
+            comparisons = null;
         }
     }
 
@@ -706,6 +768,7 @@ final class ReplicaFetcher {
         inFlight.clear();
         answered = false;
         endSession();
+        closeComparisons();
         if (old != null) {
             old.close();
         }

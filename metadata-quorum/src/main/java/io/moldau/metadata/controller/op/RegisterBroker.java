@@ -45,18 +45,21 @@ public final class RegisterBroker {
         BrokerRegistration existing = image.cluster().broker(brokerId);
         boolean sameProcess = existing != null && existing.incarnationId().equals(incarnation);
         var records = new ArrayList<MetadataRecord>();
+        long epoch = sameProcess && existing != null
+                ? existing.epoch()
+                : image.cluster().lastBrokerEpoch() + 1;
         if (!sameProcess) {
             PreviousRun previous = PreviousRun.of(
                     existing, request, existing == null ? 0 : processes.writeCount(brokerId, existing.epoch()));
             if (existing != null && hasLiveSession && !existing.inControlledShutdown()) {
                 checkPredecessorIsGone(existing, request, previous);
             }
+            if (request.hasAbandonedLeaderEpoch()) {
+                records.addAll(AbandonedHistory.skip(image, brokerId, epoch, request.getAbandonedLeaderEpoch()));
+            }
             // Also without a registration: a broker that was unregistered may still be an eligible leader somewhere.
             records.addAll(LeaderUpdates.brokerRestarted(image, brokerId, previous, settings));
         }
-        long epoch = sameProcess && existing != null
-                ? existing.epoch()
-                : image.cluster().lastBrokerEpoch() + 1;
         var record = RegisterBrokerRecord.newBuilder()
                 .setBrokerId(brokerId)
                 .setIncarnationId(request.getIncarnationId())

@@ -1,0 +1,56 @@
+package io.moldau.metadata.controller.op;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.EpochGenerations;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.ProducerIdsRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Admits logs that were written under metadata which this quorum does not have (`moldau metadata accept`). They hold
+/// leader epochs and producer ids that this quorum would hand out a second time, so both counters skip ahead.
+final class AbandonedHistory {
+
+    /// Four million blocks, which no cluster allocates between a backup and its restore. A repeated producer id would
+    /// make a leader drop new records as duplicates.
+    static final long PRODUCER_ID_GAP = 1L << 32;
+
+    private AbandonedHistory() {}
+
+    /// The records go before all other changes of the registration, which then apply to the new epochs. They are of
+    /// types that every release replays.
+    ///
+    /// @param highestLeaderEpoch in any log of the broker
+    static List<MetadataRecord> skip(MetadataImage image, int brokerId, long brokerEpoch, int highestLeaderEpoch) {
+        var records = new ArrayList<MetadataRecord>();
+        for (TopicImage topic : image.topics().topics()) {
+            topic.partitions().forEach((id, partition) -> {
+                if (!partition.replicas().contains(brokerId)) {
+                    return;
+                }
+                int highest = Math.max(highestLeaderEpoch, partition.leaderEpoch());
+                if (highest >= EpochGenerations.LAST) {
+                    throw new ApiException(
+                            Errors.INVALID_REGISTRATION,
+                            "Broker " + brokerId + " cannot accept this metadata: no leader epoch is left above "
+                                    + highest + " for " + topic.name() + "-" + id
+                                    + ". Start the controllers with the metadata that the broker has seen.");
+                }
+                records.add(MetadataRecords.of(partition.toRecord(MetadataRecords.id(topic.id()), id).toBuilder()
+                        .setLeaderEpoch(EpochGenerations.next(highest))
+                        .setPartitionEpoch(partition.partitionEpoch() + 1)
+                        .build()));
+            });
+        }
+        records.add(MetadataRecords.of(ProducerIdsRecord.newBuilder()
+                .setBrokerId(brokerId)
+                .setBrokerEpoch(brokerEpoch)
+                .setNextProducerId(image.producerIds().nextProducerId() + PRODUCER_ID_GAP)
+                .build()));
+        return records;
+    }
+}
