@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 @StagesFaults
 class DamagedFilesTest {
 
+    private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final List<String> INDEXES = List.of(".index", ".timeindex", ".txnindex");
 
     /// What kind of file a name is; two of a kind can be mistaken for each other.
@@ -163,11 +164,13 @@ class DamagedFilesTest {
 
     @Test
     void eachFileSwappedWithOneOfItsKind() throws IOException {
+        int pairs = 0;
         for (var node : nodes) {
             for (var names : node.byKind().values()) {
                 for (var name : names) {
                     for (var other : names) {
-                        if (!name.equals(other)) {
+                        // The pairs grow with the square of the files, so the short form takes every fifth.
+                        if (!name.equals(other) && (LONG || pairs++ % 5 == 0 || names.size() <= 4)) {
                             var storage = node.logs().storage().copy();
                             var one = SampleLogs.DIRECTORY.resolve(name);
                             var two = SampleLogs.DIRECTORY.resolve(other);
