@@ -97,8 +97,8 @@ public final class QuorumDirectory {
             directory.removeHalfMadeLog();
         } else if (!Files.isDirectory(directory.groupDirectory())) {
             throw new IOException("the metadata log " + directory.groupDirectory() + " is gone, though " + file
-                    + " says it was there: restore it, or empty " + path
-                    + " to start as a new voter without its old promises");
+                    + " says it was there: restore it, or move " + path
+                    + " away to start as a voter that lost its disk and copies the log from the leader");
         }
         return directory;
     }
@@ -111,7 +111,7 @@ public final class QuorumDirectory {
         }
         try (Stream<Path> groups = Files.list(raft)) {
             for (Path group : groups.toList()) {
-                if (Files.exists(group.resolve("current").resolve("raft-meta"))) {
+                if (wasUsed(group)) {
                     throw new IOException(path.resolve("quorum.properties")
                             + " is missing, but there is a metadata log in " + group + ". "
                             + remedy(path.resolve("quorum.properties")));
@@ -142,17 +142,25 @@ public final class QuorumDirectory {
         return CHECKSUM + Long.toHexString(crc.getValue()) + "\n";
     }
 
-    /// A process that ended while Ratis made the directory leaves one that Ratis does not take any more. Without the
-    /// file that holds term and vote nothing was ever promised or stored in it.
+    /// A process that ended while Ratis made the directory leaves one that Ratis does not take any more.
     private void removeHalfMadeLog() throws IOException {
         Path group = groupDirectory();
-        if (!Files.isDirectory(group) || Files.exists(group.resolve("current").resolve("raft-meta"))) {
+        if (!Files.isDirectory(group) || wasUsed(group)) {
             return;
         }
         try (Stream<Path> files = Files.walk(group)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        }
+    }
+
+    /// Whether the folder has a vote, log entries or a snapshot. An incomplete restore may have only some of them.
+    private static boolean wasUsed(Path group) throws IOException {
+        try (Stream<Path> files = Files.walk(group)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .anyMatch(name ->
+                            name.equals("raft-meta") || name.startsWith("log_") || name.startsWith("snapshot."));
         }
     }
 

@@ -1,0 +1,37 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.moldau.common.Uuid;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class QuorumDirectoryTest {
+
+    @TempDir
+    private Path path;
+
+    private QuorumDirectory open() throws IOException {
+        return QuorumDirectory.open(path, 1, new Uuid(1, 2), new Random(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"current/log_inprogress_0", "sm/snapshot.3_70"})
+    void anIncompleteRestoreIsNeitherDeletedNorTakenForANewDirectory(String name) throws IOException {
+        Path restored = open().groupDirectory().resolve(name);
+        Files.createDirectories(restored.getParent());
+        Files.writeString(restored, "metadata");
+
+        open();
+        assertThat(restored).hasContent("metadata");
+
+        Files.delete(path.resolve("quorum.properties"));
+        assertThatIOException().isThrownBy(this::open).withMessageContaining("there is a metadata log");
+    }
+}
