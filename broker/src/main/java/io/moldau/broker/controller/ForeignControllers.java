@@ -50,15 +50,17 @@ final class ForeignControllers implements AutoCloseable {
     }
 
     private void recheck(Chosen chosen, FetchMetadataRequest request) {
-        chosen.channel().fetchMetadata(request).whenComplete((FetchMetadataResponse response, Throwable failure) -> {
-            if (failure == null && MetadataFetcher.isRefusal(response)) {
-                recheckLater(chosen, request);
-            } else {
-                // Repaired, or stopped. A further refusal raises it again.
-                hazards.clear(Hazard.FOREIGN_CONTROLLER, subject(chosen));
-                foreign.remove(chosen.address());
-            }
-        });
+        var _ = chosen.channel()
+                .fetchMetadata(request)
+                .whenComplete((FetchMetadataResponse response, Throwable failure) -> {
+                    if (failure == null && MetadataFetcher.isRefusal(response)) {
+                        recheckLater(chosen, request);
+                    } else {
+                        // Repaired, or stopped. A further refusal raises it again.
+                        hazards.clear(Hazard.FOREIGN_CONTROLLER, subject(chosen));
+                        foreign.remove(chosen.address());
+                    }
+                });
     }
 
     private static String subject(Chosen chosen) {

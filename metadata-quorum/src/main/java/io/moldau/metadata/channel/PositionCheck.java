@@ -18,11 +18,11 @@ final class PositionCheck {
         return switch (seen.relationOf(image)) {
             case CONTAINS -> null;
             case FOREIGN -> foreign(seen.incarnation(), image);
-            case DIVERGED -> stale(seen, image);
+            case DIVERGED -> stale(seen);
             // An active controller has everything that was committed before its activation.
             case BEHIND ->
                 state.leading() && image.provenance().epoch() == state.epoch() && !seen.isOfSameActivationAs(image)
-                        ? stale(seen, image)
+                        ? stale(seen)
                         : null;
         };
     }
@@ -35,7 +35,7 @@ final class PositionCheck {
                         + ": the controller lost its data and founded a new cluster.");
     }
 
-    private static ApiError stale(MetadataPosition seen, MetadataImage image) {
+    private static ApiError stale(MetadataPosition seen) {
         return new ApiError(
                 Errors.FENCED_LEADER_EPOCH,
                 "The controller's metadata lacks offset " + seen.offset() + " of term " + seen.term()

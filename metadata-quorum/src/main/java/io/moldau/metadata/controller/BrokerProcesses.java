@@ -20,40 +20,40 @@ public final class BrokerProcesses {
     public enum Liveness {
         /// No heartbeat came to this controller, or the connection they came over has ended.
         NOT_HEARD,
-        /// It sends heartbeats and has not answered the challenge yet.
+        /// It sends heartbeats and has not responded to the challenge yet.
         UNDECIDED,
-        /// It has answered the challenge, so both processes run.
+        /// It has responded to the challenge, so both processes run.
         RUNNING
     }
 
-    private static final class Process {
+    private static final class BrokerProcess {
         private final long brokerEpoch;
         private long writeCount;
         private boolean connected;
         private @Nullable Uuid newcomer;
         private long challenge;
-        private boolean answered;
+        private boolean responded;
 
-        Process(long brokerEpoch) {
+        BrokerProcess(long brokerEpoch) {
             this.brokerEpoch = brokerEpoch;
         }
     }
 
-    private final Map<Integer, Process> processes = new HashMap<>();
+    private final Map<Integer, BrokerProcess> processes = new HashMap<>();
     private final Map<Integer, String> refusedClones = new HashMap<>();
 
     /// A heartbeat of the current registration arrived.
     ///
     /// @param challenge the one it repeats, 0 if none
     public void heard(int brokerId, long brokerEpoch, long writeCount, long challenge) {
-        Process process = process(brokerId, brokerEpoch);
+        BrokerProcess process = process(brokerId, brokerEpoch);
         process.writeCount = Math.max(process.writeCount, writeCount);
         process.connected = true;
-        process.answered |= challenge != 0 && challenge == process.challenge;
+        process.responded |= challenge != 0 && challenge == process.challenge;
     }
 
     public void connectionEnded(int brokerId, long brokerEpoch) {
-        Process process = known(brokerId, brokerEpoch);
+        BrokerProcess process = known(brokerId, brokerEpoch);
         if (process != null) {
             process.connected = false;
         }
@@ -61,7 +61,7 @@ public final class BrokerProcesses {
 
     /// The highest write count that the registration reported, 0 if none is known.
     public long writeCount(int brokerId, long brokerEpoch) {
-        Process process = known(brokerId, brokerEpoch);
+        BrokerProcess process = known(brokerId, brokerEpoch);
         return process == null ? 0 : process.writeCount;
     }
 
@@ -69,14 +69,14 @@ public final class BrokerProcesses {
     ///
     /// @param newcomer the other process's incarnation
     public Liveness contest(int brokerId, long brokerEpoch, Uuid newcomer) {
-        Process process = process(brokerId, brokerEpoch);
+        BrokerProcess process = process(brokerId, brokerEpoch);
         if (!newcomer.equals(process.newcomer)) {
             process.newcomer = newcomer;
             // Incarnations are random, so no earlier challenge of any controller had this number.
             process.challenge = (newcomer.mostSignificantBits() ^ newcomer.leastSignificantBits()) | 1;
-            process.answered = false;
+            process.responded = false;
         }
-        if (process.answered) {
+        if (process.responded) {
             return Liveness.RUNNING;
         }
         return process.connected ? Liveness.UNDECIDED : Liveness.NOT_HEARD;
@@ -84,8 +84,8 @@ public final class BrokerProcesses {
 
     /// What the registration's next heartbeat has to repeat, 0 if nothing.
     public long challenge(int brokerId, long brokerEpoch) {
-        Process process = known(brokerId, brokerEpoch);
-        return process == null || process.answered ? 0 : process.challenge;
+        BrokerProcess process = known(brokerId, brokerEpoch);
+        return process == null || process.responded ? 0 : process.challenge;
     }
 
     /// A second process of this broker was refused for good.
@@ -109,15 +109,15 @@ public final class BrokerProcesses {
         processes.clear();
     }
 
-    private @Nullable Process known(int brokerId, long brokerEpoch) {
-        Process process = processes.get(brokerId);
+    private @Nullable BrokerProcess known(int brokerId, long brokerEpoch) {
+        BrokerProcess process = processes.get(brokerId);
         return process != null && process.brokerEpoch == brokerEpoch ? process : null;
     }
 
-    private Process process(int brokerId, long brokerEpoch) {
-        Process process = known(brokerId, brokerEpoch);
+    private BrokerProcess process(int brokerId, long brokerEpoch) {
+        BrokerProcess process = known(brokerId, brokerEpoch);
         if (process == null) {
-            process = new Process(brokerEpoch);
+            process = new BrokerProcess(brokerEpoch);
             processes.put(brokerId, process);
         }
         return process;

@@ -18,7 +18,7 @@ public interface LivenessProbe {
     /// that fails counts as false.
     CompletableFuture<Boolean> isGone(Endpoint listener, long timeoutMs);
 
-    /// Answers whether the listener accepted a connection, under the same terms. [#isGone] is believed only of a
+    /// Reports whether the listener accepted a connection, under the same terms. [#isGone] is believed only of a
     /// listener that has.
     default CompletableFuture<Boolean> accepts(Endpoint listener, long timeoutMs) {
         return isGone(listener, timeoutMs).thenApply(gone -> !gone);

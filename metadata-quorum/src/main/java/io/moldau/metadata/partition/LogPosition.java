@@ -13,7 +13,7 @@ public record LogPosition(int lastEpoch, long endOffset, long highWatermark) {
     /// A later leader epoch wins, then the higher end offset. A log that retention has emptied may have no epoch; all
     /// below its end was committed, so the end offset alone decides.
     public boolean isLongerThan(LogPosition other) {
-        return lastEpoch < 0 || other.lastEpoch < 0 || lastEpoch == other.lastEpoch
+        return (lastEpoch < 0 || other.lastEpoch < 0 || lastEpoch == other.lastEpoch)
                 ? endOffset > other.endOffset
                 : lastEpoch > other.lastEpoch;
     }

@@ -97,7 +97,7 @@ public final class MarkerSender implements AutoCloseable {
         this(brokers, image, time, timer, executor, metrics, requestTimeoutMs, written, markers -> {});
     }
 
-    /// @param abandoned told when a partition has fenced the markers, so that they are not sent again; on any thread
+    /// @param abandoned called when a partition has fenced the markers, so that they are not sent again; on any thread
     MarkerSender(
             BrokerRequests brokers,
             Supplier<MetadataImage> image,

@@ -476,7 +476,7 @@ class CoordinatorRuntimeTest {
         assertThat(answers).containsExactly("NOT_COORDINATOR", "NOT_COORDINATOR");
     }
 
-    /// Records what it is told, and goes on waiting after a timeout.
+    /// Records its outcomes, and goes on waiting after a timeout.
     private Completion persistent() {
         return new Completion() {
             @Override
