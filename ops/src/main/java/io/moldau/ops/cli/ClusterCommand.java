@@ -23,16 +23,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         check();
         try (Cluster cluster = context.clusters().apply(options.properties())) {
             return run(cluster);
-        } catch (ToolException e) {
-            return failed(e);
         }
-    }
-
-    /// The cluster could not be asked, or refused.
-    ///
-    /// @return the exit status, for a command that has something to say all the same
-    int failed(ToolException failure) {
-        throw failure;
     }
 
     /// Looks at what was asked for before anybody is asked.

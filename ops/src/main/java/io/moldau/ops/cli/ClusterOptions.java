@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 final class ClusterOptions {
 
     private static final String DEFAULT_SERVER = "localhost:9092";
+    private static final int DEFAULT_TIMEOUT_SECONDS = 30;
 
     @Option(
             names = {"-b", "--bootstrap-server"},
@@ -36,9 +37,8 @@ final class ClusterOptions {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            defaultValue = "30",
-            description = "How long to wait for the cluster (default: ${DEFAULT-VALUE}).")
-    private int timeoutSeconds;
+            description = "How long to wait for the cluster (default: " + DEFAULT_TIMEOUT_SECONDS + ").")
+    private @Nullable Integer timeoutSeconds;
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
@@ -47,7 +47,15 @@ final class ClusterOptions {
         return json;
     }
 
+    boolean hasTimeout() {
+        return timeoutSeconds != null;
+    }
+
     Properties properties() {
+        return properties(timeoutSeconds == null ? DEFAULT_TIMEOUT_SECONDS : timeoutSeconds);
+    }
+
+    Properties properties(int seconds) {
         if (servers != null && controllers != null) {
             throw new ToolException(
                     "--bootstrap-server and --bootstrap-controller exclude each other.", "Give one of the two.");
@@ -56,7 +64,7 @@ final class ClusterOptions {
         if (config != null) {
             read(config, properties);
         }
-        String timeoutMs = Long.toString(Math.max(1, timeoutSeconds) * 1000L);
+        String timeoutMs = Long.toString(Math.max(1, seconds) * 1000L);
         properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
         properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs);
         properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, "false");

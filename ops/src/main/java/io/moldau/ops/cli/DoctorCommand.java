@@ -4,23 +4,20 @@ import io.moldau.ops.report.Diagnosis;
 import io.moldau.ops.report.Explanation;
 import io.moldau.ops.report.Finding;
 import io.moldau.ops.report.GroupReport;
-import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.report.Picture;
 import io.moldau.ops.report.QuorumReport;
-import io.moldau.ops.report.Scraped;
 import io.moldau.ops.report.Words;
 import java.net.URI;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Properties;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `moldau doctor`: everything that is wrong with a cluster, at once.
@@ -41,10 +38,18 @@ import picocli.CommandLine.Option;
             "  moldau doctor -b broker1:9092 --node http://broker1:9644 --node http://broker2:9644",
             "  moldau doctor --json | jq '.findings[] | select(.severity == \"problem\")'"
         })
-final class DoctorCommand extends ClusterCommand {
+final class DoctorCommand implements Callable<Integer> {
 
     /// Of groups without members their lag is looked at; of so many at most.
     private static final int MOST_GROUPS = 500;
+
+    /// The default of `--timeout` while a node reports that the quorum may be gone.
+    private static final int DOUBTFUL_SECONDS = 3;
+
+    private final ToolContext context;
+
+    @Mixin
+    private final ClusterOptions options = new ClusterOptions();
 
     @Option(
             names = "--node",
@@ -53,23 +58,41 @@ final class DoctorCommand extends ClusterCommand {
                     + " answers).")
     private List<URI> nodes = List.of();
 
-    /// Whether a node that was named refuses the metadata of its controllers.
-    private boolean metadataRefused;
-
     DoctorCommand(ToolContext context) {
-        super(context);
+        this.context = context;
     }
 
+    /// The nodes come first: one that refuses its metadata, or waits for a decision, serves no client, and only its
+    /// admin listener says why.
     @Override
-    int run(Cluster cluster) {
-        List<Finding> ofNodes = nodes();
-        if (metadataRefused) {
+    public Integer call() {
+        Properties client = options.properties();
+        var survey = NodeSurvey.of(new AskedNodes(context.machine(), client, nodes), context.time());
+        // The node at the usual address may belong to another cluster.
+        if (!nodes.isEmpty() && survey.refusesMetadata()) {
             // The cluster's requests would each wait for their timeout, and add nothing.
-            return told(ofNodes);
+            return told(survey.findings());
         }
-        context().note("looking at brokers and topics");
-        ToolException misled =
-                Bootstrap.misled(options().properties(), context().machine());
+        if (survey.doubtsQuorum() && !options.hasTimeout()) {
+            context.note("a node is not ready, so the cluster gets " + DOUBTFUL_SECONDS
+                    + " s for each request; --timeout waits longer");
+            client = options.properties(DOUBTFUL_SECONDS);
+        }
+        try (Cluster cluster = context.clusters().apply(client)) {
+            return examine(cluster, survey.findings());
+        } catch (ToolException e) {
+            if (Finding.worst(survey.findings()) != Finding.Severity.PROBLEM) {
+                throw e;
+            }
+            List<Finding> findings = new ArrayList<>(survey.findings());
+            findings.add(Finding.problem(String.valueOf(e.getMessage()), e.remedy()));
+            return told(findings);
+        }
+    }
+
+    private int examine(Cluster cluster, List<Finding> ofNodes) {
+        context.note("looking at brokers and topics");
+        ToolException misled = Bootstrap.misled(options.properties(), context.machine());
         if (misled != null) {
             // Nothing that follows would be answered.
             List<Finding> all =
@@ -82,7 +105,7 @@ final class DoctorCommand extends ClusterCommand {
         findings.addAll(Diagnosis.quorum(quorum(cluster)));
         findings.addAll(Diagnosis.brokers(picture));
         picture.brokers().stream().filter(broker -> !broker.fenced()).forEach(broker -> {
-            String failure = context().machine().dial(broker.host(), broker.port());
+            String failure = context.machine().dial(broker.host(), broker.port());
             if (!failure.isEmpty()) {
                 findings.add(Finding.problem(
                         "Broker " + broker.id() + " tells clients to come to " + broker.host() + ":" + broker.port()
@@ -91,11 +114,11 @@ final class DoctorCommand extends ClusterCommand {
             }
         });
         findings.addAll(Diagnosis.partitions(picture));
-        context().note("looking at groups");
+        context.note("looking at groups");
         findings.addAll(groups(cluster, picture));
         findings.addAll(ofNodes);
         if (Math.max(1, nodes.size()) < picture.brokers().size()) {
-            context().note("hazards are seen only on the nodes that are named with --node");
+            context.note("hazards are seen only on the nodes that are named with --node");
         }
         if (findings.isEmpty()) {
             findings.add(Finding.ok(
@@ -105,28 +128,17 @@ final class DoctorCommand extends ClusterCommand {
         return told(findings);
     }
 
-    /// A node that refuses its metadata, or waits for a decision, serves no client: only its admin listener says why.
-    @Override
-    int failed(ToolException failure) {
-        List<Finding> findings = new ArrayList<>(nodes());
-        if (findings.stream().noneMatch(finding -> finding.severity() == Finding.Severity.PROBLEM)) {
-            throw failure;
-        }
-        findings.add(Finding.problem(String.valueOf(failure.getMessage()), failure.remedy()));
-        return told(findings);
-    }
-
     private int told(List<Finding> findings) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("worst", Finding.worst(findings).name().toLowerCase(Locale.ROOT));
         json.put("findings", findings.stream().map(Finding::json).toList());
-        print(json, Finding.text(findings));
-        return Finding.worst(findings) == Finding.Severity.PROBLEM ? Tool.REFUSED : DONE;
+        context.print(options.json(), json, Finding.text(findings));
+        return Finding.worst(findings) == Finding.Severity.PROBLEM ? Tool.REFUSED : ClusterCommand.DONE;
     }
 
     private @Nullable QuorumReport quorum(Cluster cluster) {
         try {
-            return QuorumStatusCommand.report(cluster, context());
+            return QuorumStatusCommand.report(cluster, context);
         } catch (ToolException e) {
             return null;
         }
@@ -143,49 +155,5 @@ final class DoctorCommand extends ClusterCommand {
             }
         }
         return Diagnosis.groups(reports);
-    }
-
-    private List<Finding> nodes() {
-        List<Finding> findings = new ArrayList<>();
-        List<Diagnosis.NodeAnswer> answers = new ArrayList<>();
-        var asked = new AskedNodes(context().machine(), options().properties(), nodes);
-        for (URI node : asked.all()) {
-            Machine.Answer ready = asked.ask(node, "/ready");
-            long nowMs = context().time().milliseconds();
-            if (ready.status() == 0) {
-                if (!nodes.isEmpty()) {
-                    findings.add(Finding.problem(
-                            "The admin listener " + node + " does not answer: " + ready.body() + ".",
-                            "Does the node run, and is its admin.listener bound to an address that is reached from"
-                                    + " here?"));
-                }
-                continue;
-            }
-            if (AskedNodes.isRefused(ready)) {
-                findings.add(asked.refused(node, "say how it is", ready));
-                continue;
-            }
-            metadataRefused |= !nodes.isEmpty()
-                    && HazardReport.read(ready.body()).stream().anyMatch(HazardReport::isRefusedMetadata);
-            var metrics = new Scraped(asked.ask(node, "/metrics").body());
-            OptionalDouble clock = metrics.value("moldau_node_time_seconds");
-            long ahead = clock.isPresent()
-                    ? Math.round(clock.getAsDouble() * 1000) - context().time().milliseconds()
-                    : aheadMs(ready.headers().getOrDefault("date", ""), nowMs);
-            answers.add(new Diagnosis.NodeAnswer(node.toString(), ready.status() == 200, ready.body(), metrics, ahead));
-        }
-        findings.addAll(Diagnosis.nodes(answers));
-        return findings;
-    }
-
-    /// How far the other clock is ahead, to a second.
-    private static long aheadMs(String date, long nowMs) {
-        try {
-            return Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))
-                            .toEpochMilli()
-                    - nowMs;
-        } catch (DateTimeParseException e) {
-            return 0;
-        }
     }
 }

@@ -159,6 +159,35 @@ class NodeCommandsTest {
     }
 
     @Test
+    void theDoctorWaitsBrieflyForAClusterWhoseNodeHasNoQuorum() {
+        typed.run("doctor");
+        assertThat(typed.client).containsEntry("default.api.timeout.ms", "30000");
+
+        typed.machine.answer(ADMIN + "/ready", 503, readyWith("no_quorum"));
+        cluster.withTopic("orders", new Partition(0, -1, List.of(2), List.of(2), List.of()));
+        assertThat(typed.run("doctor")).isEqualTo(1);
+        assertThat(typed.client).containsEntry("default.api.timeout.ms", "3000");
+        assertThat(typed.out()).contains("(no_quorum)", "orders-0 is offline");
+
+        typed.run("doctor --timeout 20");
+        assertThat(typed.client).containsEntry("default.api.timeout.ms", "20000");
+    }
+
+    @Test
+    void theDoctorDoesNotAskAClusterWhoseMetadataANamedNodeRefuses() {
+        typed.machine.answer(ADMIN + "/ready", 503, readyWith("stale_metadata"));
+
+        assertThat(typed.run("doctor --node " + ADMIN)).isEqualTo(1);
+
+        assertThat(typed.out()).contains("(stale_metadata)");
+        assertThat(typed.client).isEmpty();
+    }
+
+    private static String readyWith(String hazard) {
+        return "{\"hazards\":[{\"kind\":\"" + hazard + "\",\"text\":\"Why.\",\"blocksReadiness\":true}]}";
+    }
+
+    @Test
     void explanationsAreAskedOfTheCluster() {
         assertThat(typed.run("explain partition orders-0")).isZero();
         assertThat(typed.out()).startsWith("ok: orders-0 is well");
