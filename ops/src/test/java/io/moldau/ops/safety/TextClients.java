@@ -13,17 +13,17 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Java clients for records whose keys and values are strings.
-final class TextClients {
+public final class TextClients {
 
     private TextClients() {}
 
-    static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> settings) {
+    public static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> settings) {
         var all = new HashMap<>(settings);
         all.put("bootstrap.servers", bootstrap);
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
-    static KafkaConsumer<String, String> consumer(String bootstrap, Map<String, Object> settings) {
+    public static KafkaConsumer<String, String> consumer(String bootstrap, Map<String, Object> settings) {
         var all = new HashMap<>(settings);
         all.put("bootstrap.servers", bootstrap);
         all.put("fetch.max.wait.ms", 50);
@@ -31,8 +31,14 @@ final class TextClients {
     }
 
     /// `key=value` of each record from the offset to the end of the partition.
-    static List<String> read(String bootstrap, TopicPartition partition, long offset) {
-        try (var consumer = consumer(bootstrap, Map.of())) {
+    public static List<String> read(String bootstrap, TopicPartition partition, long offset) {
+        return read(bootstrap, partition, offset, Map.of());
+    }
+
+    /// The same with further settings of the consumer.
+    public static List<String> read(
+            String bootstrap, TopicPartition partition, long offset, Map<String, Object> settings) {
+        try (var consumer = consumer(bootstrap, settings)) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, offset);
             long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);

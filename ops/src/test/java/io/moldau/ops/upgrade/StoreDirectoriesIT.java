@@ -1,0 +1,51 @@
+package io.moldau.ops.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.ops.chaos.cluster.AdminPages;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Lets the previous release write the archives that [OldDirectoriesIT] opens. ops/docs/upgrade.md has the command.
+@EnabledIfSystemProperty(named = StoreDirectoriesIT.RELEASE, matches = ".+")
+class StoreDirectoriesIT {
+
+    static final String RELEASE = "moldau.upgrade.store";
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @EnumSource
+    void store(StoredNode stored) throws Exception {
+        try (var cluster = stored.prepare(folder)) {
+            var node = cluster.node(1);
+            node.useLauncher(PreviousRelease.launcher());
+            // The reserve is megabytes without content.
+            node.reconfigure(settings -> settings.put("moldau.storage.reserve.bytes", "0"));
+            node.start();
+            cluster.await("the node to be ready", Duration.ofMinutes(1), () -> AdminPages.isReady(node));
+            StoredContent.write(cluster);
+            switch (stored) {
+                case STOPPED -> node.stop();
+                case KILLED -> node.kill();
+            }
+            Path data = node.plan().data();
+            try (var files = Files.walk(data)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
+                                    .contains(folder.toString()))
+                            .as("%s names a path of this machine", file)
+                            .isFalse();
+                }
+            }
+            Archives.pack(data, stored.archive(System.getProperty(RELEASE)));
+        }
+    }
+}
