@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LostMetadataIT {
 
-    private static final Duration SOON = Duration.ofSeconds(90);
-    private static final Instant LONG_AGO = Instant.now().minus(Duration.ofDays(30));
+    private static final Duration SOON = Drill.SOON;
+    private static final Instant LONG_AGO = Instant.parse("2020-01-01T00:00:00Z");
 
     @TempDir
     private Path folder;
@@ -49,6 +49,7 @@ class LostMetadataIT {
                 .with("moldau.cluster.id", "cmV2aWV3LWNsdXN0ZXItMQ")
                 .with("default.replication.factor", "1")
                 .with("min.insync.replicas", "1")
+                .with("log.initial.task.delay.ms", "0")
                 .with("log.retention.check.interval.ms", "200"));
         controller = cluster.node(9);
         broker = cluster.node(1);
@@ -60,11 +61,10 @@ class LostMetadataIT {
     }
 
     @Test
-    void aLateOrRestoredControllerCostsNoRecord() throws Exception {
+    void aLateControllerCostsNoRecord() throws Exception {
         write("forever");
         broker.stop();
         controller.stop();
-        Volumes.copy(controller.plan().data(), folder.resolve("backup"));
         try (var files = Files.list(broker.plan().data().resolve("forever-0"))) {
             for (Path file : files.toList()) {
                 Files.setLastModifiedTime(file, FileTime.from(LONG_AGO));
@@ -79,15 +79,25 @@ class LostMetadataIT {
         controller.start();
         awaitReady();
         assertThat(read("forever")).containsExactly("k=forever");
+    }
 
+    @Test
+    void aRestoredControllerCostsNoRecord() throws Exception {
+        write("old");
+        controller.stop();
+        Volumes.copy(controller.plan().data(), folder.resolve("backup"));
+        controller.start();
         write("young");
+        Path segment = broker.plan().data().resolve("young-0/00000000000000000000.log");
+        byte[] records = Files.readAllBytes(segment);
+        broker.kill();
         controller.kill();
         Volumes.copy(controller.plan().data(), folder.resolve("latest"));
-        Volumes.copy(folder.resolve("backup"), controller.plan().data());
-        controller.start();
-        awaitRefusal("stale_metadata");
-        broker.kill();
-        broker.start();
+
+        restoreController("backup");
+        startBroker("stale_metadata");
+
+        assertThat(segment).hasBinaryContent(records);
         awaitRefusal("stale_metadata");
         var doctor = Ran.moldau(
                 "doctor",
@@ -100,11 +110,13 @@ class LostMetadataIT {
         assertThat(doctor.status()).isEqualTo(1);
         assertThat(doctor.output()).contains("restored from an older copy", "do not empty");
 
-        controller.kill();
-        Volumes.copy(folder.resolve("latest"), controller.plan().data());
-        controller.start();
+        restoreController("latest");
         awaitReady();
         assertThat(read("young")).containsExactly("k=young");
+
+        restoreController("backup");
+        awaitRefusal("stale_metadata");
+        assertThat(segment).hasBinaryContent(records);
     }
 
     @Test
@@ -118,7 +130,8 @@ class LostMetadataIT {
         Path data = broker.plan().data();
         byte[] records = Files.readAllBytes(data.resolve("orders-0/00000000000000000000.log"));
 
-        broker.start();
+        startBroker("foreign_metadata");
+        assertThat(data.resolve("orders-0/00000000000000000000.log")).hasBinaryContent(records);
         awaitRefusal("foreign_metadata");
         broker.stop();
         assertThat(data.resolve("orders-0/00000000000000000000.log")).hasBinaryContent(records);
@@ -145,6 +158,21 @@ class LostMetadataIT {
 
     private List<String> read(String topic) {
         return TextClients.read(cluster.bootstrap(), new TopicPartition(topic, 0), 0);
+    }
+
+    /// Waits until it has accepted or refused its controller's metadata.
+    private void startBroker(String refusal) {
+        broker.start();
+        cluster.await(
+                "the broker to serve or refuse",
+                SOON,
+                () -> AdminPages.isReady(broker) || AdminPages.hasHazard(broker, refusal));
+    }
+
+    private void restoreController(String copy) throws IOException {
+        controller.kill();
+        Volumes.copy(folder.resolve(copy), controller.plan().data());
+        controller.start();
     }
 
     private void awaitReady() {
