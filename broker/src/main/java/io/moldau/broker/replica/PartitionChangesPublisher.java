@@ -35,7 +35,13 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(registry.localId());
         for (TopicIdPartition gone : changes.deleted()) {
-            registry.delete(gone.topicPartition());
+            PartitionRegistration remaining = newImage.topics()
+                    .partition(gone.topicId(), gone.topicPartition().partition());
+            if (remaining == null || RemovedReplicas.areRedundant(newImage, remaining)) {
+                registry.delete(gone.topicPartition());
+            } else {
+                registry.setAside(gone.topicPartition());
+            }
         }
         Map<String, TopicSettings> ofTopic = new HashMap<>();
         for (Map.Entry<TopicIdPartition, PartitionRegistration> it :

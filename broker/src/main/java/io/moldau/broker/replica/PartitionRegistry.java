@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -291,12 +292,21 @@ public final class PartitionRegistry implements AutoCloseable {
     }
 
     void delete(TopicPartition partition) {
+        remove(partition, logs::delete);
+    }
+
+    /// As [#delete], but the files are kept as a stray log.
+    void setAside(TopicPartition partition) {
+        remove(partition, logs::setAside);
+    }
+
+    private void remove(TopicPartition partition, Consumer<TopicPartition> files) {
         followed.remove(partition);
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
             try {
-                logs.delete(partition);
+                files.accept(partition);
             } catch (StorageException e) {
                 LOG.error(
                         "Cannot delete the log of topic={} partition={} cause={}",

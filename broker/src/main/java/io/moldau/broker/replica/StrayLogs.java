@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// Finds the logs that the metadata does not assign to this node when it starts.
 ///
 /// Such a log is deleted only on positive evidence: the metadata lists its topic as deleted, or has moved the partition
-/// to other brokers and is known to be newer than the log. Every other one is set aside under a name that ends in
-/// `-stray` and kept; [StrayReport] reports those.
+/// to other brokers, of which one leads, and is known to be newer than the log. Every other one is set aside under a
+/// name that ends in `-stray` and kept; [StrayReport] reports those.
 ///
 /// Looks once, at the first metadata that is younger than this process's registration. A log that is still being
 /// checked after a crash is looked at when that is over. Runs on the metadata loader's thread, before the partitions
@@ -78,7 +78,7 @@ public final class StrayLogs implements MetadataPublisher {
         }
         Set<Uuid> deletedTopics = Set.copyOf(newImage.history().deletedTopics());
         for (PartitionLog log : strays) {
-            boolean keep = !deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage.topics());
+            boolean keep = !deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage);
             LOG.warn(
                     "{} a stray log partition={} topicId={} directory={}",
                     keep ? "Setting aside" : "Deleting",
@@ -97,9 +97,12 @@ public final class StrayLogs implements MetadataPublisher {
         }
     }
 
-    private boolean wasMovedAway(PartitionLog log, TopicsImage topics) {
-        return topics.partition(log.topicId(), log.topicPartition().partition()) != null
-                && metadataIsNewer.test(log.logDir());
+    private boolean wasMovedAway(PartitionLog log, MetadataImage image) {
+        PartitionRegistration partition =
+                image.topics().partition(log.topicId(), log.topicPartition().partition());
+        return partition != null
+                && metadataIsNewer.test(log.logDir())
+                && RemovedReplicas.areRedundant(image, partition);
     }
 
     private List<PartitionLog> strays(TopicsImage topics, Predicate<TopicPartition> among) {

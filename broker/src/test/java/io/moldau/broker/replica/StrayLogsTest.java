@@ -17,6 +17,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
@@ -125,6 +126,18 @@ class StrayLogsTest {
         var delta = new MetadataDelta(MetadataImage.EMPTY);
         topic(delta, moved, "moved", 2);
         publish(new StrayLogs(1, logs, _ -> false), delta);
+        assertThat(directories()).hasSize(3).allMatch(name -> name.endsWith("-stray"));
+    }
+
+    @Test
+    void aMoveIsNoEvidenceWhileThePartitionHasNoLeader() {
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        topic(delta, moved, "moved", 2);
+        delta.replay(MetadataRecords.of(PartitionChangeRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(moved))
+                .setLeader(-1)
+                .build()));
+        publish(new StrayLogs(1, logs, _ -> true), delta);
         assertThat(directories()).hasSize(3).allMatch(name -> name.endsWith("-stray"));
     }
 

@@ -155,8 +155,8 @@ public final class AlterPartitionReassignments {
             throw new ApiException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
                     "The move of " + topic + "-" + partitionId
-                            + " cannot be cancelled: none of its former replicas is in sync. Bring one back,"
-                            + " or allow unclean leader election.");
+                            + " cannot be cancelled: none of its former replicas is in sync. Start one and wait until it"
+                            + " is in sync. Allowing unclean leader election would lose what they lack.");
         }
         change.assign(replicas, List.of(), List.of(), id -> Placement.onlyDirectory(image.cluster(), id));
         if (!clean) {
