@@ -80,16 +80,19 @@ class AcceptedMetadataTest {
         awaitEqualReplicas();
         stop(1, 2, CONTROLLER);
 
-        restoreController();
-        accept(1);
-        accept(2);
-        start(CONTROLLER, 1, 2);
-        // The same producer id and sequence as "after-the-backup" would make this a duplicate.
-        write("after-the-restore");
-        awaitEqualReplicas();
+        for (int restore = 1; restore <= 2; restore++) {
+            restoreController();
+            accept(1);
+            accept(2);
+            start(CONTROLLER, 1, 2);
+            // A producer id that was used before would make this a duplicate.
+            write("after-restore-" + restore);
+            awaitEqualReplicas();
+            stop(1, 2, CONTROLLER);
+        }
 
         assertThat(segment(directory(1).resolve("t-0")))
-                .contains("before-the-backup", "after-the-backup", "after-the-restore");
+                .contains("before-the-backup", "after-the-backup", "after-restore-1", "after-restore-2");
         assertThat(copies(1)).isEmpty();
         assertThat(copies(2)).isEmpty();
     }
@@ -180,7 +183,8 @@ class AcceptedMetadataTest {
     }
 
     private void restoreController() throws IOException {
-        Files.move(directory(CONTROLLER), data.resolve("lost"));
+        Files.move(
+                directory(CONTROLLER), Files.createTempDirectory(data, "lost").resolve("controller"));
         copy(data.resolve("backup"), directory(CONTROLLER));
     }
 

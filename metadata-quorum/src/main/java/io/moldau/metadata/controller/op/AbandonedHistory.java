@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -17,22 +18,26 @@ final class AbandonedHistory {
 
     /// Four million blocks, which no cluster allocates between a backup and its restore. A repeated producer id would
     /// make a leader drop new records as duplicates.
-    static final long PRODUCER_ID_GAP = 1L << 32;
+    private static final long MIN_PRODUCER_ID_GAP = 1L << 32;
+
+    /// The gap has a random part, because the same backup may be restored more than once.
+    private static final long RANDOM_GAP_MASK = (1L << 42) - 1;
 
     private AbandonedHistory() {}
 
     /// The records go before all other changes of the registration, which then apply to the new epochs. They are of
     /// types that every release replays.
     ///
-    /// @param highestLeaderEpoch in any log of the broker
-    static List<MetadataRecord> skip(MetadataImage image, int brokerId, long brokerEpoch, int highestLeaderEpoch) {
+    /// @param request with the highest leader epoch in any log of the broker
+    static List<MetadataRecord> skip(MetadataImage image, RegisterBrokerRequest request, long brokerEpoch) {
+        int brokerId = request.getBrokerId();
         var records = new ArrayList<MetadataRecord>();
         for (TopicImage topic : image.topics().topics()) {
             topic.partitions().forEach((id, partition) -> {
                 if (!partition.replicas().contains(brokerId)) {
                     return;
                 }
-                int highest = Math.max(highestLeaderEpoch, partition.leaderEpoch());
+                int highest = Math.max(request.getAbandonedLeaderEpoch(), partition.leaderEpoch());
                 if (highest >= EpochGenerations.LAST) {
                     throw new ApiException(
                             Errors.INVALID_REGISTRATION,
@@ -46,10 +51,12 @@ final class AbandonedHistory {
                         .build()));
             });
         }
+        // Each process draws its incarnation id.
+        long random = MetadataRecords.uuid(request.getIncarnationId()).leastSignificantBits() & RANDOM_GAP_MASK;
         records.add(MetadataRecords.of(ProducerIdsRecord.newBuilder()
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(brokerEpoch)
-                .setNextProducerId(image.producerIds().nextProducerId() + PRODUCER_ID_GAP)
+                .setNextProducerId(image.producerIds().nextProducerId() + MIN_PRODUCER_ID_GAP + random)
                 .build()));
         return records;
     }

@@ -55,7 +55,7 @@ public final class RegisterBroker {
                 checkPredecessorIsGone(existing, request, previous);
             }
             if (request.hasAbandonedLeaderEpoch()) {
-                records.addAll(AbandonedHistory.skip(image, brokerId, epoch, request.getAbandonedLeaderEpoch()));
+                records.addAll(AbandonedHistory.skip(image, request, epoch));
             }
             // Also without a registration: a broker that was unregistered may still be an eligible leader somewhere.
             records.addAll(LeaderUpdates.brokerRestarted(image, brokerId, previous, settings));
