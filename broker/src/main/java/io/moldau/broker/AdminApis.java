@@ -40,6 +40,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.acl.AclOperation;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.metadata.channel.NodeToController;
@@ -98,6 +99,7 @@ final class AdminApis {
     private final Forwarder forwarder;
     private final ConfigResolver resolver;
     private final LogLevels levels;
+    private final Hazards hazards;
     private final SaslServices sasl;
     private final @Nullable String tokenSecret;
     private final boolean hasAuthorizer;
@@ -115,7 +117,9 @@ final class AdminApis {
             boolean hasAuthorizer,
             SaslServices sasl,
             @Nullable String tokenSecret,
-            Executor lookups) {
+            Executor lookups,
+            Hazards hazards) {
+        this.hazards = hazards;
         this.localId = localId;
         this.cache = cache;
         this.forwarder = new Forwarder(controller);
@@ -207,7 +211,7 @@ final class AdminApis {
                 .on(
                         ApiKey.DESCRIBE_CONFIGS,
                         DescribeConfigsRequestData.class,
-                        new DescribeConfigsHandler(localId, cache, resolver, levels))
+                        new DescribeConfigsHandler(localId, cache, resolver, levels, hazards))
                 .on(
                         ApiKey.ALTER_CONFIGS,
                         AlterConfigsRequestData.class,

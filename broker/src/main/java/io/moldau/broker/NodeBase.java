@@ -82,7 +82,8 @@ record NodeBase(
                 config.hasAuthorizer(),
                 logins.services(),
                 config.find(SaslKeys.TOKEN_SECRET_KEY),
-                background);
+                background,
+                services.hazards());
         access.writeTo(cache::image, peers.brokers());
         return new NodeBase(
                 closings,

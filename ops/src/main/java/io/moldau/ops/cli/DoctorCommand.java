@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Looks for everything that is wrong with a cluster, or soon will be.",
             "",
-            "Partitions, brokers, their addresses, disks, the quorum, groups; and of the nodes whose admin listener is"
+            "Partitions, brokers, their hazards, addresses and disks, the quorum, groups; and of the nodes whose admin listener is"
                     + " named or is at its usual place, readiness, hazards, advertised addresses, file limit,"
                     + " connections that were closed, and clock. The exit status is 1 if there"
                     + " is a problem, and 0 for warnings."
@@ -79,7 +79,7 @@ final class DoctorCommand implements Callable<Integer> {
             client = options.properties(DOUBTFUL_SECONDS);
         }
         try (Cluster cluster = context.clusters().apply(client)) {
-            return examine(cluster, survey.findings());
+            return examine(cluster, survey);
         } catch (ToolException e) {
             if (Finding.worst(survey.findings()) != Finding.Severity.PROBLEM) {
                 throw e;
@@ -90,7 +90,8 @@ final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private int examine(Cluster cluster, List<Finding> ofNodes) {
+    private int examine(Cluster cluster, NodeSurvey survey) {
+        List<Finding> ofNodes = survey.findings();
         context.note("looking at brokers and topics");
         ToolException misled = Bootstrap.misled(options.properties(), context.machine());
         if (misled != null) {
@@ -117,9 +118,9 @@ final class DoctorCommand implements Callable<Integer> {
         context.note("looking at groups");
         findings.addAll(groups(cluster, picture));
         findings.addAll(ofNodes);
-        if (Math.max(1, nodes.size()) < picture.brokers().size()) {
-            context.note("hazards are seen only on the nodes that are named with --node");
-        }
+        picture.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> findings.addAll(BrokerHazards.of(cluster, broker.id(), survey.hazards())));
         if (findings.isEmpty()) {
             findings.add(Finding.ok(
                     "Nothing is wrong with " + Words.count(picture.brokers().size(), "broker") + " and "

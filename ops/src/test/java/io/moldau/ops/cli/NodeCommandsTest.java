@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,6 +131,17 @@ class NodeCommandsTest {
     void aClusterThatIsWellHasNoFindings() {
         assertThat(typed.run("doctor")).isZero();
         assertThat(typed.out()).contains("Controller 3 is a voter").doesNotContain("problem");
+    }
+
+    @Test
+    void theDoctorFindsTheHazardsOfBrokersThatAreNotNamed() {
+        cluster.settings.put(
+                new ConfigResource(ConfigResource.Type.BROKER, "2"),
+                List.of(new Cluster.Setting(
+                        "moldau.hazard.stray_logs.1", "Look at /data.", "default config", true, false)));
+
+        assertThat(typed.run("doctor")).isEqualTo(1);
+        assertThat(typed.out()).contains("Broker 2 reports a hazard (stray_logs)", "Look at /data.");
     }
 
     @Test

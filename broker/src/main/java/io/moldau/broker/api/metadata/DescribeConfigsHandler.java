@@ -12,6 +12,8 @@ import io.moldau.broker.request.Rights;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.acl.AclOperation;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.DescribeConfigsRequestData;
@@ -29,12 +31,22 @@ import org.jspecify.annotations.Nullable;
 /// v1 added sources and synonyms (KIP-226), v3 types and documentation (KIP-569).
 public final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequestData> {
 
+    /// A string of the protocol has at most 32,767 bytes.
+    private static final int MAX_HAZARD_CHARS = 10_000;
+
     private final int localId;
     private final MetadataCache cache;
     private final ConfigResolver resolver;
     private final LogLevels levels;
+    private final Hazards hazards;
 
     public DescribeConfigsHandler(int localId, MetadataCache cache, ConfigResolver resolver, LogLevels levels) {
+        this(localId, cache, resolver, levels, new Hazards());
+    }
+
+    public DescribeConfigsHandler(
+            int localId, MetadataCache cache, ConfigResolver resolver, LogLevels levels, Hazards hazards) {
+        this.hazards = hazards;
         this.localId = localId;
         this.cache = cache;
         this.resolver = resolver;
@@ -68,6 +80,10 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                 if (keys == null || keys.contains(config.key().name())) {
                     configs.add(config(config, request));
                 }
+            }
+            if (resource.resourceType() == ConfigResource.Type.BROKER.code()
+                    && !resource.resourceName().isEmpty()) {
+                addHazards(configs, keys);
             }
         } catch (ApiException e) {
             return result.setErrorCode(e.error().code()).setErrorMessage(e.getMessage());
@@ -118,6 +134,23 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                 yield resolver.describeGroup(name, image.configs());
             }
         };
+    }
+
+    /// As defaults, which tools that copy or compare settings leave alone.
+    private void addHazards(List<DescribeConfigsResourceResult> configs, @Nullable List<String> keys) {
+        int number = 0;
+        for (Hazards.Raised hazard : hazards.all()) {
+            number++;
+            String name = Hazard.SETTING_PREFIX + hazard.kind().label() + "." + number;
+            if (keys == null || keys.contains(name)) {
+                configs.add(new DescribeConfigsResourceResult()
+                        .setName(name)
+                        .setValue(hazard.text()
+                                .substring(0, Math.min(hazard.text().length(), MAX_HAZARD_CHARS)))
+                        .setReadOnly(true)
+                        .setConfigSource(ConfigSource.DEFAULT_CONFIG.code()));
+            }
+        }
     }
 
     /// The levels in effect, in the place of settings (KIP-412).

@@ -10,6 +10,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.metadata.ClusterView;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.common.Errors;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.DescribeClusterRequestData;
@@ -33,12 +35,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DescribeHandlersTest {
 
     private final TestMetadata metadata = TestMetadata.oneBroker();
+    private final Hazards hazards = new Hazards();
 
     // --- DescribeConfigs ---
 
     private DescribeConfigsResult describe(int version, DescribeConfigsResource resource, boolean details) {
         var handler = new DescribeConfigsHandler(
-                1, metadata.cache(), new ConfigResolver(NodeConfig.fromProperties(Map.of())), LogLevels.FIXED);
+                1, metadata.cache(), new ConfigResolver(NodeConfig.fromProperties(Map.of())), LogLevels.FIXED, hazards);
         return Call.answer(
                         handler,
                         ApiKey.DESCRIBE_CONFIGS,
@@ -57,6 +60,19 @@ class DescribeHandlersTest {
                 .setResourceType((byte) type)
                 .setResourceName(name)
                 .setConfigurationKeys(null);
+    }
+
+    @Test
+    void aBrokerDescribesItsHazardsWhileTheyAreRaised() {
+        int settings = describe(4, resource(4, "1"), true).configs().size();
+        hazards.raise(Hazard.STRAY_LOGS, "/data", "Look at /data.");
+
+        var described = describe(4, resource(4, "1"), true).configs();
+        assertThat(described).hasSize(settings + 1);
+        assertThat(described.getLast().name()).isEqualTo("moldau.hazard.stray_logs.1");
+        assertThat(described.getLast().value()).isEqualTo("Look at /data.");
+        assertThat(described.getLast().readOnly()).isTrue();
+        assertThat(describe(4, resource(4, ""), true).configs()).isEmpty();
     }
 
     @ParameterizedTest

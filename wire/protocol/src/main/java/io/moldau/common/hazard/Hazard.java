@@ -28,10 +28,16 @@ public enum Hazard {
     NO_COMPLETE_REPLICA(false),
     /// A leader lacks records that this replica knows to be committed.
     COMMITTED_RECORDS_AT_RISK(false),
+    /// The directory that held the only replica of partitions is gone.
+    LOST_LOG_DIRECTORY(false),
     /// Two processes claim one broker id.
     DUPLICATE_BROKER(false),
     /// The controller cannot connect to a broker that sends heartbeats.
     BROKER_LISTENER_UNREACHABLE(false);
+
+    /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
+    /// finds the hazards of all brokers without knowing their admin listeners.
+    public static final String SETTING_PREFIX = "moldau.hazard.";
 
     private final boolean blocksReadiness;
 

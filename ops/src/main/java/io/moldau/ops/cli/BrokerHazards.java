@@ -1,0 +1,39 @@
+package io.moldau.ops.cli;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.ops.report.Finding;
+import io.moldau.ops.report.HazardReport;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// The hazards that a broker reports over the Kafka protocol ([Hazard#SETTING_PREFIX]). Functions.
+final class BrokerHazards {
+
+    private BrokerHazards() {}
+
+    /// @param known hazards that admin listeners have reported already, which are left out
+    static List<Finding> of(Cluster cluster, int broker, List<HazardReport> known) {
+        List<Cluster.Setting> settings;
+        try {
+            settings = cluster.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)));
+        } catch (ToolException e) {
+            return List.of(Finding.warning(
+                    "The hazards of broker " + broker + " are unknown: " + e.getMessage(),
+                    "Use a login that may describe the cluster's configs, or name the broker's admin listener with"
+                            + " --node."));
+        }
+        List<Finding> findings = new ArrayList<>();
+        for (Cluster.Setting setting : settings) {
+            String name = setting.name();
+            String text = setting.value();
+            if (name.startsWith(Hazard.SETTING_PREFIX)
+                    && text != null
+                    && known.stream().noneMatch(hazard -> hazard.text().equals(text))) {
+                String kind = name.substring(Hazard.SETTING_PREFIX.length()).replaceFirst("\\.\\d+$", "");
+                findings.add(new HazardReport(kind, "", text, false).finding("Broker " + broker));
+            }
+        }
+        return findings;
+    }
+}
