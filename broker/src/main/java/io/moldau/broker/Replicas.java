@@ -267,7 +267,7 @@ final class Replicas implements AutoCloseable {
     /// process's own registration.
     List<MetadataPublisher> publishers(ConfigResolver resolver, SeenMetadata seen) {
         return List.of(
-                new StrayLogs(config.nodeId(), services.logs(), seen::vouchesFor),
+                new StrayLogs(config.nodeId(), services.logs(), seen::isCoveredBy),
                 new PartitionChangesPublisher(
                         partitions, (image, topic) -> topicSettings(resolver, topic, image.configs())),
                 assignments,

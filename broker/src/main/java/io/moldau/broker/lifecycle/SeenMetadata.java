@@ -1,6 +1,7 @@
 package io.moldau.broker.lifecycle;
 
 import io.moldau.log.storage.LogStorage;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,9 +68,15 @@ public final class SeenMetadata {
         return atStart.getOrDefault(directory.toAbsolutePath().normalize(), MetadataPosition.NONE);
     }
 
-    /// Whether accepted metadata is known to be at least as new as every log in this directory.
+    /// Whether the directory held a position when the node started.
     public boolean vouchesFor(Path directory) {
         return !atStart(directory).isNone();
+    }
+
+    /// Whether the image is known to be at least as new as every log in this directory. Controllers check only the
+    /// latest position of all directories, and one that was away may be of another history.
+    public boolean isCoveredBy(Path directory, MetadataImage image) {
+        return vouchesFor(directory) && atStart(directory).isProvenPartOf(image);
     }
 
     /// @return false while the node replays what it had seen before

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ public final class StrayLogs implements MetadataPublisher {
 
     private final int localId;
     private final LogDirs logs;
-    private final Predicate<Path> metadataIsNewer;
+    private final BiPredicate<Path, MetadataImage> metadataIsNewer;
     private boolean looked;
     private Set<TopicPartition> unlooked = Set.of();
 
@@ -48,6 +49,11 @@ public final class StrayLogs implements MetadataPublisher {
     /// @param metadataIsNewer whether the metadata is known to contain all that the node had seen when it last used
     ///     this log directory
     public StrayLogs(int localId, LogDirs logs, Predicate<Path> metadataIsNewer) {
+        this(localId, logs, (directory, _) -> metadataIsNewer.test(directory));
+    }
+
+    /// The same, judged by the metadata that has arrived.
+    public StrayLogs(int localId, LogDirs logs, BiPredicate<Path, MetadataImage> metadataIsNewer) {
         this.localId = localId;
         this.logs = logs;
         this.metadataIsNewer = metadataIsNewer;
@@ -101,7 +107,7 @@ public final class StrayLogs implements MetadataPublisher {
         PartitionRegistration partition =
                 image.topics().partition(log.topicId(), log.topicPartition().partition());
         return partition != null
-                && metadataIsNewer.test(log.logDir())
+                && metadataIsNewer.test(log.logDir(), image)
                 && RemovedReplicas.areRedundant(image, partition);
     }
 

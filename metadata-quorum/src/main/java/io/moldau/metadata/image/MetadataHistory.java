@@ -38,6 +38,10 @@ public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> del
         return activations.isEmpty() ? Uuid.ZERO : activations.getLast().id();
     }
 
+    boolean includes(Uuid activationId) {
+        return activations.stream().anyMatch(activation -> activation.id().equals(activationId));
+    }
+
     /// Whether the batch at this offset, written under that activation, is provably not part of this history.
     boolean excludes(Uuid activationId, long offset, long lastOffset) {
         if (activationId.equals(Uuid.ZERO) || activations.isEmpty()) {

@@ -76,6 +76,11 @@ public record MetadataPosition(Uuid incarnation, Uuid activationId, int term, lo
         return image.provenance().epoch() < term ? Relation.DIVERGED : Relation.CONTAINS;
     }
 
+    /// Stricter than [Relation#CONTAINS], which also holds where the history is unknown.
+    public boolean isProvenPartOf(MetadataImage image) {
+        return image.history().includes(activationId) && relationOf(image) == Relation.CONTAINS;
+    }
+
     /// Whether the controller that wrote the image's last batch also wrote this position. It is then only behind
     /// because it applies its entries a moment later than a follower.
     public boolean isOfSameActivationAs(MetadataImage image) {
