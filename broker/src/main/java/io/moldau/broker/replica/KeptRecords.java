@@ -114,7 +114,8 @@ public final class KeptRecords implements TruncationGuard {
                                         + (copies.size() > 1
                                                 ? " and " + (copies.size() - 1) + " more such folders"
                                                 : "")
-                                        + ". Read the segment files with 'moldau log dump', produce again what you need, then remove the folder."),
+                                        + ". Read the segment files with 'moldau log dump', produce again what you need, then remove the folder."
+                                        + " In a compacted topic the copy may hold values that newer ones have replaced."),
                         () -> hazards.clear(Hazard.COMMITTED_RECORDS_AT_RISK, COPIES));
     }
 }

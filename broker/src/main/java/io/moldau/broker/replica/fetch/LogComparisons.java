@@ -65,7 +65,7 @@ final class LogComparisons implements AutoCloseable {
     private void proceed(Job job, CommonPrefix search) {
         services.background().execute(() -> {
             if (search.isFound()) {
-                job.partition().truncateOtherHistory(job.term(), search.agreedBelow(), job.callback());
+                job.partition().truncateOtherHistory(job.term(), search.provenBelow(), job.callback());
                 return;
             }
             BatchId own;
@@ -86,7 +86,7 @@ final class LogComparisons implements AutoCloseable {
                             return;
                         }
                         try (answer) {
-                            proceed(job, search.after(agree(own, answer.response(), search.next())));
+                            proceed(job, search.after(compare(own, answer.response(), search.next())));
                         } catch (ApiException e) {
                             fail(job, e.error(), e);
                         }
@@ -125,7 +125,7 @@ final class LogComparisons implements AutoCloseable {
     }
 
     /// @throws ApiException if the response does not say
-    private static boolean agree(@Nullable BatchId own, FetchResponseData response, long offset) {
+    private static CommonPrefix.Result compare(@Nullable BatchId own, FetchResponseData response, long offset) {
         PartitionData data = response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()
@@ -134,10 +134,12 @@ final class LogComparisons implements AutoCloseable {
         return switch (error) {
             case NONE ->
                 own != null
-                        && data.records() instanceof BufferRecords records
-                        && own.equals(BatchId.ofFirst(records.buffer()));
-            // What the leader has deleted cannot be compared, and is deleted here next.
-            case OFFSET_OUT_OF_RANGE -> offset < data.logStartOffset();
+                                && data.records() instanceof BufferRecords records
+                                && own.equals(BatchId.ofFirst(records.buffer()))
+                        ? CommonPrefix.Result.SAME
+                        : CommonPrefix.Result.DIFFERENT;
+            case OFFSET_OUT_OF_RANGE ->
+                offset < data.logStartOffset() ? CommonPrefix.Result.DELETED : CommonPrefix.Result.DIFFERENT;
             default -> throw new ApiException(error);
         };
     }

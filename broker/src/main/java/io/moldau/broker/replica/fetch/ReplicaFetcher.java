@@ -112,7 +112,7 @@ final class ReplicaFetcher {
         /// Waits for the throttle.
         private boolean heldBack;
 
-        /// Whether its records were compared with those of this term's leader.
+        /// Whether its records are known to be of the same history as those of this term's leader.
         private boolean compared;
 
         Followed(Key key, Partition partition, FollowerTerm term) {
@@ -212,7 +212,9 @@ final class ReplicaFetcher {
     }
 
     /// Follows the partition in that leader epoch, from wherever its log ends.
-    void follow(Partition partition, int leaderEpoch) {
+    ///
+    /// @param inSync whether this replica is in the ISR, and so of the same history as the leader
+    void follow(Partition partition, int leaderEpoch, boolean inSync) {
         mailbox.submit(() -> {
             var key = new Key(partition.topicId(), partition.topicPartition().partition());
             Followed before = followed.get(key);
@@ -223,6 +225,7 @@ final class ReplicaFetcher {
                 remove(before);
             }
             var now = new Followed(key, partition, new FollowerTerm(leaderId, leaderEpoch));
+            now.compared = inSync;
             followed.put(key, now);
             partition.positionAsFollower(
                     now.term,

@@ -126,7 +126,7 @@ public final class ReplicaFetchers implements MetadataPublisher, AutoCloseable {
             fetchers.put(source, fetcher);
             fetcher.reachAt(addressOf(source.leaderId(), image));
         }
-        fetcher.follow(partition, registration.leaderEpoch());
+        fetcher.follow(partition, registration.leaderEpoch(), registration.isr().contains(partitions.localId()));
     }
 
     private @Nullable Partition hosted(TopicIdPartition id) {
