@@ -40,10 +40,7 @@ final class MetadataAcceptCommand implements Callable<Integer> {
     private final ToolContext context;
     private final LogStorage storage = new NioLogStorage();
 
-    @Parameters(
-            paramLabel = "DIR",
-            arity = "1..*",
-            description = "All of the node's log.dirs and its metadata.log.dir.")
+    @Parameters(paramLabel = "DIR", arity = "1..*", description = "All of the node's log.dirs.")
     private List<Path> directories = List.of();
 
     @Option(names = "--confirm", description = "Carry it out.")
@@ -91,9 +88,13 @@ final class MetadataAcceptCommand implements Callable<Integer> {
     /// Returns the stored position. The file is renamed rather than deleted, so that the decision can be undone.
     private MetadataPosition whileLocked(Path directory, boolean forget) {
         if (!storage.exists(directory.resolve("meta.properties"))) {
+            if (storage.exists(directory.resolve("__cluster_metadata"))) {
+                // A separate metadata.log.dir stores no position.
+                return MetadataPosition.NONE;
+            }
             throw new ToolException(
                     directory + " is not a data directory: it has no meta.properties.",
-                    "Name the directories of the node's log.dirs and metadata.log.dir.");
+                    "Name the directories of the node's log.dirs.");
         }
         try (Closeable _ = storage.lock(directory.resolve(".lock"))) {
             MetadataPosition seen = PositionFile.read(storage, directory).orElse(MetadataPosition.NONE);
@@ -106,7 +107,8 @@ final class MetadataAcceptCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new ToolException(
                     directory + " cannot be used: " + e.getMessage() + ".",
-                    "Stop the node first, and run the command as the user that owns the directory.");
+                    "Stop the node first, run the command as the user that owns the directory, and free some space if"
+                            + " its disk is full.");
         }
     }
 }

@@ -422,6 +422,7 @@ public final class Admission implements AutoCloseable {
         survey = recentLogs.complete(result, surveyedNanos);
         surveyed |= afterStart;
         if (!isWaiting()) {
+            discardOrder();
             return;
         }
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();

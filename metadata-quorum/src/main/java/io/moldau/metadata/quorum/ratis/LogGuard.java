@@ -143,8 +143,11 @@ final class LogGuard {
 
     private String remedy() {
         return " This controller keeps its log and follows nobody. Do not delete " + directory
-                + ": it may be the only copy. To continue with it, stop the other controllers, move their metadata"
-                + " directories aside, start them, and run 'moldau quorum resume' on them. A node that has followed"
-                + " the other history then refuses this one: see 'moldau metadata accept --help'.";
+                + ": it may be the only copy. Start the other controllers with their latest directories. If those"
+                + " are lost and the cluster has controller.quorum.voters, continue with this log: stop the others,"
+                + " move their metadata directories aside, start them, and run 'moldau quorum resume' on them."
+                + " Without that setting only their metadata can continue: leave them running, move this directory"
+                + " aside, and add this controller as a new voter. A node that has followed the abandoned history"
+                + " refuses the other: see 'moldau metadata accept --help'.";
     }
 }
