@@ -387,6 +387,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} holds committed records that their leader lacks"
           description: "The leader has lost data. This broker keeps the records. Do not empty its directories. `/ready` has the details."
+      - alert: MoldauLostLogDirectory
+        expr: "moldau_hazards{kind=\"lost_log_directory\"} > 0"
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has restarted partitions empty, because their log directory is gone"
+          description: "They have no other replica. If the disk is only not mounted, stop the broker now. `/ready` has the details."
       - alert: MoldauDuplicateBroker
         expr: "moldau_hazards{kind=\"duplicate_broker\"} > 0"
         labels:

@@ -997,6 +997,27 @@ tests:
               summary: "a:9644 holds committed records that their leader lacks"
               description: "The leader has lost data. This broker keeps the records. Do not empty its directories. `/ready` has the details."
   - interval: 30s
+    name: MoldauLostLogDirectory
+    input_series:
+      - series: "moldau_hazards{kind=\"lost_log_directory\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"lost_log_directory\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauLostLogDirectory
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauLostLogDirectory
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              kind: "lost_log_directory"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 has restarted partitions empty, because their log directory is gone"
+              description: "They have no other replica. If the disk is only not mounted, stop the broker now. `/ready` has the details."
+  - interval: 30s
     name: MoldauDuplicateBroker
     input_series:
       - series: "moldau_hazards{kind=\"duplicate_broker\",instance=\"a:9644\"}"

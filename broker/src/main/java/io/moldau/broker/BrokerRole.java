@@ -27,6 +27,7 @@ import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.net.PooledMemory;
 import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.LeaderlessReplicas;
+import io.moldau.broker.replica.LostSoleReplicas;
 import io.moldau.broker.replica.RecoveryGate;
 import io.moldau.broker.replica.StrayReport;
 import io.moldau.broker.replica.TailCache;
@@ -270,6 +271,7 @@ final class BrokerRole {
                 new LeaderlessReplicas(replicas.partitions(), logDirs, base.hazards(), registrar::heartbeatNow);
         registrar.addToHeartbeats(leaderless::addTo);
         behindTheGate.add(leaderless);
+        behindTheGate.add(new LostSoleReplicas(replicas.partitions(), directoryIds.values(), base.hazards()));
         behindTheGate.addAll(coordinators.publishers());
         RecoveryGate gate = new RecoveryGate(logDirs.recovery(), loop, behindTheGate);
         replicas.renewLogs(gate);

@@ -204,15 +204,26 @@ public final class LogDirs implements AutoCloseable {
                     summary);
             var other = logs.putIfAbsent(partition, log);
             if (other != null && !keepsLater(other, log)) {
-                LOG.error(
-                        "A partition is in two log directories, using the first partition={} first={} second={}",
-                        partition,
-                        other.logDir(),
-                        directory.path());
+                setSecondAside(other, log);
             }
         });
         for (var path : directory.takeLeftToDelete()) {
             doomed.add(new DoomedDirectory(path, directory, LogDirectory.deleteAtMs(path, nowMs)));
+        }
+    }
+
+    /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.
+    private void setSecondAside(PartitionLog first, PartitionLog second) {
+        LOG.error(
+                "A partition is in two log directories, using the first and setting the second aside partition={}"
+                        + " first={} second={}",
+                first.topicPartition(),
+                first.logDir(),
+                second.logDir());
+        try {
+            setFilesAside(second);
+        } catch (StorageException | ApiException e) {
+            LOG.error("The second log of a partition stays partition={}", second.topicPartition(), e);
         }
     }
 
