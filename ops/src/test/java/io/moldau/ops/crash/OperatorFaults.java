@@ -33,7 +33,9 @@ final class OperatorFaults {
         /// Two controllers start empty beside the survivor, until the operator finds their disks.
         TWO_CONTROLLER_DISKS,
         /// All controllers are restored from older copies, until the operator puts the latest back.
-        RESTORED_QUORUM
+        RESTORED_QUORUM,
+        /// A second process starts on a copy of a running node's directories.
+        CLONE
     }
 
     private enum Damage {
@@ -70,7 +72,7 @@ final class OperatorFaults {
     }
 
     Fault draw() {
-        int drawn = random.nextInt(9);
+        int drawn = random.nextInt(10);
         return make(drawn < 3 ? Day.ONE_NODE : drawn < 6 ? Day.OUTAGE : Day.values()[drawn - 4]);
     }
 
@@ -139,6 +141,13 @@ final class OperatorFaults {
                         day.toString(),
                         () -> exchangeMetadata(order, true, "stale_metadata"),
                         () -> putMetadataBack(order));
+            case CLONE -> {
+                boolean sameMachine = random.nextBoolean();
+                yield fault(
+                        day + ": of node " + victim.id() + (sameMachine ? ", on its machine" : ", on another machine"),
+                        () -> ClonedNode.run(cluster, victim, sameMachine, SOON),
+                        this::startAll);
+            }
         };
     }
 

@@ -4,26 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.ChaosRun;
+import io.moldau.ops.chaos.Fault;
 import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Wiped and restored disks, outages and moved controllers under load: nothing that was acknowledged is lost.
+/// Wiped and restored disks, outages, clones and moved controllers under load: nothing acknowledged is lost.
 ///
-/// The short form has one round. `-Dmoldau.long=true` draws fifty, or `-Dmoldau.chaos.rounds`, by `-Dmoldau.seed`.
+/// The short form has one outage. `-Dmoldau.long=true` draws fifty days, or `-Dmoldau.chaos.rounds`, by
+/// `-Dmoldau.seed`. `-Dmoldau.days=CLONE,OUTAGE` names days that come first. A failure keeps the nodes' folders.
 class OperatorFaultsIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
 
     private static final long SHORT_SEED = 1;
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @Test
@@ -35,10 +42,21 @@ class OperatorFaultsIT {
         try (var cluster = ClusterProcesses.start(disks.plan().metadataApart());
                 var run = new ChaosRun(cluster, new RunSettings("operator's faults", seed, 6, 1, 0, 30))) {
             var faults = new OperatorFaults(cluster, disks, new Random(seed), Duration.ofSeconds(LONG ? 70 : 2));
-            run.round(faults.backup());
-            run.round(faults.make(OperatorFaults.Day.OUTAGE));
-            for (int round = 1; round < Integer.getInteger("moldau.chaos.rounds", LONG ? 50 : 1); round++) {
-                run.round(faults.draw());
+            var days = new ArrayList<Fault>(List.of(faults.backup()));
+            for (String day :
+                    System.getProperty("moldau.days", LONG ? "" : "OUTAGE").split(",", -1)) {
+                if (!day.isEmpty()) {
+                    days.add(faults.make(OperatorFaults.Day.valueOf(day)));
+                }
+            }
+            Stream.generate(faults::draw)
+                    .limit(Integer.getInteger("moldau.chaos.rounds", LONG ? 50 : 0))
+                    .forEach(days::add);
+            for (int i = 0; i < days.size(); i++) {
+                System.out.printf(
+                        "chaos: round %d of %d begins at %s: %s%n",
+                        i + 1, days.size(), Instant.now(), days.get(i).what());
+                run.round(days.get(i));
             }
             var report = run.finish();
             assertThat(report.findings().clean())

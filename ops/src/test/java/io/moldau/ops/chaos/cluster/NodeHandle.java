@@ -24,7 +24,7 @@ public final class NodeHandle {
     private volatile @Nullable Path launcher;
     private volatile @Nullable Process process;
 
-    NodeHandle(Subject subject, NodePlan plan) {
+    public NodeHandle(Subject subject, NodePlan plan) {
         this.subject = subject;
         this.plan = plan;
         log = plan.folder().resolve("log");
