@@ -47,7 +47,8 @@ final class ClonedNode {
                     .as("one of the two runs on:%n%s", cluster.words())
                     .isTrue();
             NodeHandle ended = clone.alive() ? original : clone;
-            assertThat(String.join("\n", ended.lastWords(30))).contains("Two processes run as broker " + original.id());
+            assertThat(String.join("\n", ended.lastWords(30)))
+                    .containsPattern("Two processes run as (broker|controller) " + original.id());
         } finally {
             clone.kill();
         }

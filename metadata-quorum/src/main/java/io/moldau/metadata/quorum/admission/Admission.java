@@ -9,10 +9,9 @@ import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
-import io.moldau.metadata.message.ControllerAddress;
 import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
-import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -20,8 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +31,9 @@ import org.slf4j.LoggerFactory;
 /// listed controllers are known to be empty, a leader has brought it up to date, or an operator decides
 /// ([AdmissionRules]). This exists before the quorum does, because the cluster's id depends on the same decision.
 ///
-/// State changes under this object's monitor, mostly on its own thread. What Raft's messages ask takes no lock.
+/// It connects the parts that keep state ([Standing], [OwnStatus], [CloneSearch]) with the directory, the other
+/// controllers and the hazards. State changes under this object's monitor, mostly on its own thread.
+/// What Raft's messages ask takes no lock.
 public final class Admission implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -42,13 +41,10 @@ public final class Admission implements AutoCloseable {
     private static final String SUBJECT = "controller";
     private static final long WAITING_TICK_MS = 50;
     private static final long TICK_MS = 250;
-    private static final long WAITING_SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /// Controllers that start together wait for each other for a moment; that is no hazard.
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int MAX_OPEN_REQUESTS = 64;
-    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     /// This controller's member of the quorum.
     public interface Member {
@@ -73,53 +69,25 @@ public final class Admission implements AutoCloseable {
             int voters,
             List<PeerAddress> others) {}
 
-    private enum Phase {
-        /// Without a log, and without a decision.
-        EMPTY,
-        /// Its log is open and is filled by a leader.
-        RECOVERING,
-        /// Votes although its log may be empty.
-        FOUNDER,
-        /// Its log speaks for itself; or it has none, and joins a dynamic quorum as a new voter.
-        ADMITTED
-    }
-
     private final AdmissionSettings settings;
     private final AdmissionFiles files;
     private final Peers peers;
+    private final Standing standing;
+    private final OwnStatus ownStatus;
+    private final CloneSearch clones;
+    private final SurveySchedule surveys = new SurveySchedule();
     private final RecentLogs recentLogs = new RecentLogs();
     private final Time time;
     private final Hazards hazards;
-    private final FaultHandler faults;
-    private final ScheduledThreadPoolExecutor loop;
+    private final AdmissionThread thread;
     private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
     private final CompletableFuture<Optional<Uuid>> founding = new CompletableFuture<>();
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
     private final boolean hadLog;
     private final long startNanos;
 
-    private volatile Phase phase;
-    private volatile String evidence;
-    private volatile @Nullable Uuid clusterId;
     private volatile @Nullable Member member;
-    private volatile Uuid incarnation = Uuid.ZERO;
-    /// The other voters have been asked since the log was opened.
-    private volatile boolean surveyed;
-
-    private volatile boolean heardEnough;
-    private volatile boolean resumed;
-    private volatile Survey survey = Survey.NOBODY;
-    /// What a leader had committed when this controller first heard from it, in that leader's term.
-    private volatile @Nullable LogPosition target;
-
-    private boolean listens;
-    private long listenUntilNanos;
-    private boolean foundingOrdered;
     private boolean opened;
-    private boolean gotLog;
-    private boolean asking;
-    private boolean surveyDue = true;
-    private long surveyedNanos;
     private @Nullable Hazard raised;
 
     private Admission(
@@ -130,24 +98,22 @@ public final class Admission implements AutoCloseable {
         this.peers = new Peers(transport);
         this.time = time;
         this.hazards = hazards;
-        this.faults = faults;
-        this.evidence = settings.evidence();
         this.startNanos = time.nanoseconds();
         this.hadLog = files.hasLog();
+        this.standing = new Standing(firstPhase(settings, files, hadLog));
+        this.ownStatus = new OwnStatus(settings, time, hadLog);
+        this.clones = new CloneSearch(settings, hazards, faults);
+        this.thread = new AdmissionThread(settings.nodeId(), this, faults);
+    }
+
+    private static Phase firstPhase(AdmissionSettings settings, AdmissionFiles files, boolean hadLog) {
         if (files.isFounder()) {
-            phase = Phase.FOUNDER;
-        } else if (hadLog) {
-            phase = files.isRecovering() ? Phase.RECOVERING : Phase.ADMITTED;
-        } else {
-            phase = settings.mayFound() ? Phase.EMPTY : Phase.ADMITTED;
+            return Phase.FOUNDER;
         }
-        this.loop = new ScheduledThreadPoolExecutor(
-                1,
-                Thread.ofPlatform()
-                        .name("metadata-quorum-" + settings.nodeId() + "-admission")
-                        .daemon(true)
-                        .factory());
-        loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        if (hadLog) {
+            return files.isRecovering() ? Phase.RECOVERING : Phase.ADMITTED;
+        }
+        return settings.mayFound() ? Phase.EMPTY : Phase.ADMITTED;
     }
 
     /// Reads the directory and starts to ask the others. A controller that has nobody to ask or to listen for has
@@ -164,43 +130,34 @@ public final class Admission implements AutoCloseable {
         if (!isWaiting()) {
             discardOrder();
             admitted.complete(null);
-        } else if (phase == Phase.EMPTY && settings.listed().isEmpty()) {
+        } else if (standing.phase() == Phase.EMPTY && settings.listed().isEmpty()) {
             decide(status(null));
         }
-        later(0, this::tick);
+        thread.later(0, this::tick);
     }
 
     // ---- What the node reports.
 
     /// The controller's listener accepts connections.
     public void listening() {
-        later(0, () -> {
-            listens = true;
-            listenUntilNanos = time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(settings.listenMs());
-        });
+        thread.later(0, ownStatus::listening);
     }
 
     public void clusterIdKnown(Uuid id) {
-        clusterId = id;
+        ownStatus.clusterIdKnown(id);
     }
 
     /// A node that has seen a cluster asks for metadata. Never blocks.
     public void askedForMetadata(int nodeId, Uuid theirIncarnation) {
         if (!theirIncarnation.equals(Uuid.ZERO)) {
-            witnessed("node " + nodeId + " has seen incarnation " + theirIncarnation);
+            ownStatus.witnessed("node " + nodeId + " has seen incarnation " + theirIncarnation);
         }
     }
 
     /// A message of Raft has arrived while no log is open. Never blocks.
     public void addressedAsVoter() {
         if (settings.listed().isEmpty()) {
-            witnessed("the voters of an existing quorum send it messages");
-        }
-    }
-
-    private void witnessed(String what) {
-        if (evidence.isEmpty()) {
-            evidence = what;
+            ownStatus.witnessed("the voters of an existing quorum send it messages");
         }
     }
 
@@ -212,19 +169,22 @@ public final class Admission implements AutoCloseable {
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         }
-        if (loop.isShutdown() || !openRequests.tryAcquire()) {
+        if (thread.isClosed() || !openRequests.tryAcquire()) {
             return CompletableFuture.failedFuture(
                     new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is busy or stopping."));
         }
         var response = new CompletableFuture<ByteBuffer>();
-        later(0, () -> {
+        thread.later(0, () -> {
             openRequests.release();
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
             ControllerStatus own = status(memberState());
-            surveyDue |= peers.learn(theirs, own);
+            if (peers.learn(theirs, own)) {
+                surveys.request();
+            }
             response.complete(ByteBuffer.wrap(own.toByteArray()));
+            clones.meet(own, theirs, time.nanoseconds());
         });
         return response;
     }
@@ -234,8 +194,8 @@ public final class Admission implements AutoCloseable {
     /// The quorum has started, with or without a log.
     public void attach(Member started) {
         member = started;
-        later(0, () -> {
-            surveyDue = true;
+        thread.later(0, () -> {
+            surveys.request();
             step();
         });
     }
@@ -243,11 +203,11 @@ public final class Admission implements AutoCloseable {
     /// The log is about to be opened: stores what must not be forgotten once it has an entry or a vote.
     public synchronized void opening() throws IOException {
         opened = true;
-        if (phase == Phase.FOUNDER) {
+        if (standing.phase() == Phase.FOUNDER) {
             files.markFounder();
         } else if (isWaiting()) {
             files.markRecovering();
-            phase = Phase.RECOVERING;
+            standing.enter(Phase.RECOVERING);
         } else {
             files.clear();
         }
@@ -255,22 +215,19 @@ public final class Admission implements AutoCloseable {
 
     /// A leader adds this controller to a dynamic quorum as a new voter, which has promised nothing.
     public synchronized void invited() {
-        if (phase == Phase.EMPTY) {
+        if (standing.phase() == Phase.EMPTY) {
             admit(Phase.ADMITTED);
         }
     }
 
     /// A leader of a dynamic quorum counts this controller as a voter, but its log is gone.
     public synchronized void lostLog() {
-        phase = Phase.RECOVERING;
+        standing.enter(Phase.RECOVERING);
     }
 
     /// A leader's message is about to be accepted.
     public void heardFromLeader(long term, long committedIndex) {
-        LogPosition known = target;
-        if (phase == Phase.RECOVERING && (known == null || term > known.term())) {
-            target = new LogPosition(term, committedIndex);
-        }
+        standing.heardFromLeader(term, committedIndex);
     }
 
     // ---- Questions.
@@ -286,16 +243,15 @@ public final class Admission implements AutoCloseable {
     }
 
     public boolean isWaiting() {
-        Phase now = phase;
-        return now == Phase.EMPTY || now == Phase.RECOVERING;
+        return standing.isWaiting();
     }
 
     public boolean isRecovering() {
-        return phase == Phase.RECOVERING;
+        return standing.phase() == Phase.RECOVERING;
     }
 
     public boolean isFounder() {
-        return phase == Phase.FOUNDER;
+        return standing.phase() == Phase.FOUNDER;
     }
 
     /// Whether the directory held a log at the start.
@@ -305,10 +261,7 @@ public final class Admission implements AutoCloseable {
 
     /// Whether this controller may vote for a candidate whose log ends there; for itself, whether it may stand.
     public boolean mayVoteFor(LogPosition candidate) {
-        boolean entitled = !isWaiting()
-                || (resumed
-                        && AdmissionRules.isBest(candidate, survey.statuses().values()));
-        return entitled && surveyed && AdmissionRules.holdsAllCommitted(candidate, incarnation, peers.latest());
+        return clones.isCleared() && standing.mayVoteFor(candidate, peers.latest());
     }
 
     /// Whether this controller may take entries from a leader. One that lost its log has also forgotten which leaders
@@ -316,12 +269,7 @@ public final class Admission implements AutoCloseable {
     ///
     /// @param leaderIncarnation null if the leader does not say
     public boolean mayFollow(long leaderTerm, @Nullable Uuid leaderIncarnation) {
-        return !isWaiting()
-                || ((heardEnough || resumed)
-                        && AdmissionRules.isCurrent(
-                                leaderTerm,
-                                leaderIncarnation == null ? Uuid.ZERO : leaderIncarnation,
-                                survey.statuses().values()));
+        return standing.mayFollow(leaderTerm, leaderIncarnation == null ? Uuid.ZERO : leaderIncarnation);
     }
 
     /// Where this voter of a dynamic quorum has responded in person; null if it has not.
@@ -331,30 +279,8 @@ public final class Admission implements AutoCloseable {
 
     // ---- Its own thread.
 
-    private interface Task {
-        void run() throws IOException;
-    }
-
-    private void later(long delayMs, Task task) {
-        try {
-            var _ = loop.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the controller is stopping", e);
-        }
-    }
-
-    private synchronized void run(Task task) {
-        try {
-            if (!loop.isShutdown()) {
-                task.run();
-            }
-        } catch (IOException | RuntimeException e) {
-            faults.handle("deciding whether this controller may vote", e);
-        }
-    }
-
     private void tick() throws IOException {
-        later(isWaiting() ? WAITING_TICK_MS : TICK_MS, this::tick);
+        thread.later(isWaiting() ? WAITING_TICK_MS : TICK_MS, this::tick);
         step();
     }
 
@@ -363,13 +289,10 @@ public final class Admission implements AutoCloseable {
         if (state != null) {
             advance(state);
         }
-        long sinceSurvey = time.nanoseconds() - surveyedNanos;
-        boolean wanted = isWaiting()
-                ? surveyDue || sinceSurvey >= WAITING_SURVEY_NANOS
-                : state != null && (surveyDue || (!state.hasLeader() && sinceSurvey >= SURVEY_NANOS));
-        if (wanted && !asking) {
+        if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
             ask(state);
         }
+        searchClones(state);
     }
 
     private @Nullable MemberState memberState() throws IOException {
@@ -378,70 +301,75 @@ public final class Admission implements AutoCloseable {
     }
 
     private void advance(MemberState state) throws IOException {
-        incarnation = state.incarnation();
-        LogPosition needed = target;
-        boolean caughtUp = state.leading()
-                ? state.applied().term() == state.currentTerm()
-                // An entry of the leader's own term is committed only after those of all earlier terms.
-                : needed != null
-                        && state.applied().term() >= needed.term()
-                        && state.applied().index() >= needed.index();
-        if (phase == Phase.RECOVERING && caughtUp) {
+        standing.ownLogIsOf(state.incarnation());
+        if (standing.phase() == Phase.RECOVERING && standing.isCaughtUp(state)) {
             files.clear();
             LOG.info(
                     "this controller is up to date and votes from now on: offset={}",
                     state.applied().index());
             admit(Phase.ADMITTED);
-        } else if (phase == Phase.FOUNDER && !state.committed().isEmpty()) {
+        } else if (standing.phase() == Phase.FOUNDER && !state.committed().isEmpty()) {
             files.clear();
-            phase = Phase.ADMITTED;
-        } else if (phase == Phase.EMPTY && state.hasMetadata()) {
+            standing.enter(Phase.ADMITTED);
+        } else if (standing.phase() == Phase.EMPTY && state.hasMetadata()) {
             // It follows an existing dynamic quorum.
             admit(Phase.ADMITTED);
         }
     }
 
     private void ask(@Nullable MemberState state) {
-        asking = true;
-        surveyDue = false;
         Set<PeerAddress> addresses = new LinkedHashSet<>(settings.listed());
         addresses.addAll(peers.hints());
         if (state != null) {
             addresses.addAll(state.others());
         }
         var _ = peers.ask(addresses, status(state))
-                .thenAccept(result -> later(0, () -> responded(result, state != null)));
+                .thenAccept(result -> thread.later(0, () -> responded(result, state != null)));
     }
 
     private void responded(Survey result, boolean afterStart) throws IOException {
-        asking = false;
-        surveyedNanos = time.nanoseconds();
+        long now = time.nanoseconds();
+        surveys.ended(now);
         MemberState state = memberState();
         ControllerStatus own = status(state);
         peers.learn(result, own);
-        survey = recentLogs.complete(result, surveyedNanos);
-        surveyed |= afterStart;
-        if (!isWaiting()) {
-            discardOrder();
-            return;
-        }
+        standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();
-        long heard = result.statuses().values().stream()
-                        .map(status -> status.getController().getControllerId())
-                        .distinct()
-                        .count()
-                + result.older().size();
-        heardEnough |= AdmissionRules.hasHeardEnough(voters, (int) heard);
-        decide(own);
+        if (afterStart) {
+            clones.surveyed(result, voters);
+            searchClones(state);
+        }
+        if (isWaiting()) {
+            standing.count(result, voters);
+            decide(own);
+        } else {
+            discardOrder();
+        }
+    }
+
+    private void searchClones(@Nullable MemberState state) {
+        boolean wasSearching = clones.isSearching();
+        Set<PeerAddress> addresses = clones.poll(time.nanoseconds());
+        if (!addresses.isEmpty()) {
+            ControllerStatus own = status(state);
+            var _ = peers.ask(addresses, own)
+                    .thenAccept(result -> thread.later(0, () -> {
+                        clones.responded(result, own, time.nanoseconds());
+                        searchClones(memberState());
+                    }));
+        } else if (wasSearching && clones.isCleared() && !settings.isFixed()) {
+            // The others take a new address of this voter only now.
+            surveys.request();
+        }
     }
 
     private void decide(ControllerStatus own) throws IOException {
         OperatorOrder order = OperatorOrder.take(settings.directory());
-        switch (AdmissionRules.decide(settings, own, survey, order)) {
+        switch (AdmissionRules.decide(settings, own, standing.survey(), order)) {
             case AdmissionRules.Found(Optional<Uuid> id) -> found(id, order == OperatorOrder.FOUND);
             case AdmissionRules.Resume() -> {
                 LOG.warn("this controller votes without a complete log, as an operator has ordered");
-                resumed = true;
+                standing.resume();
             }
             case AdmissionRules.Wait(Hazard hazard, String text) -> {
                 if (order != null) {
@@ -461,15 +389,14 @@ public final class Admission implements AutoCloseable {
         if (opened) {
             files.markFounder();
         }
-        foundingOrdered = ordered;
+        ownStatus.founded(ordered);
         LOG.info("founding a new cluster: {}", ordered ? "an operator has ordered it" : "no controller has a log");
         admit(Phase.FOUNDER);
         founding.complete(id);
     }
 
     private void admit(Phase next) {
-        phase = next;
-        resumed = false;
+        standing.enter(next);
         report(null, "");
         admitted.complete(null);
     }
@@ -492,49 +419,16 @@ public final class Admission implements AutoCloseable {
     }
 
     private ControllerStatus status(@Nullable MemberState state) {
-        var self = ControllerAddress.newBuilder().setControllerId(settings.nodeId());
-        PeerAddress address = settings.address();
-        if (address != null) {
-            self.setHost(address.host()).setPort(address.port());
-        }
-        gotLog |= state != null && (state.hasMetadata() || !state.last().isEmpty());
-        // A dynamic quorum has one founder, and its voters never become founders again.
-        boolean ofDynamicQuorum = !settings.isFixed() && (phase == Phase.FOUNDER || phase == Phase.RECOVERING);
-        var status = ControllerStatus.newBuilder()
-                .setController(self)
-                .addAllFixedVoters(settings.fixedIds())
-                .setHasLog(hadLog || gotLog || ofDynamicQuorum)
-                .setEvidence(evidence)
-                .setListening(settings.listenMs() > 0 && (!listens || time.nanoseconds() - listenUntilNanos < 0))
-                .setMayFound(settings.mayFound())
-                .setFoundingOrdered(foundingOrdered)
-                .addAllOthers(peers.found());
-        Uuid cluster = clusterId;
-        if (cluster != null) {
-            status.setClusterId(MetadataRecords.id(cluster));
-        }
-        if (state != null) {
-            status.setKey(state.key())
-                    .setIncarnation(MetadataRecords.id(state.incarnation()))
-                    .setCurrentTerm(state.currentTerm())
-                    .setLastTerm(state.last().term())
-                    .setLastIndex(state.last().index())
-                    .setCommittedTerm(state.committed().term())
-                    .setCommittedIndex(state.committed().index());
-        }
-        return status.build();
+        return ownStatus
+                .describe(standing.phase(), state)
+                .setSearching(clones.isSearching())
+                .addAllOthers(settings.isFixed() ? settings.fixedAddresses() : peers.found())
+                .build();
     }
 
     /// Nothing is written to the directory after this has returned, unless its disk hangs.
     @Override
     public void close() {
-        loop.shutdown();
-        try {
-            if (!loop.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("the admission of this controller did not stop in time");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.close();
     }
 }

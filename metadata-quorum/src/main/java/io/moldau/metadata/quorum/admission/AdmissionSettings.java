@@ -1,8 +1,10 @@
 package io.moldau.metadata.quorum.admission;
 
+import io.moldau.metadata.message.ControllerAddress;
 import io.moldau.metadata.quorum.Voter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// What a controller knows about its quorum before it has asked anybody.
@@ -35,6 +37,21 @@ public record AdmissionSettings(
 
     List<Integer> fixedIds() {
         return fixedVoters.stream().map(Voter::nodeId).sorted().toList();
+    }
+
+    List<ControllerAddress> fixedAddresses() {
+        return fixedVoters.stream()
+                .map(voter -> new PeerAddress(voter.host(), voter.port()).toMessage(voter.nodeId()))
+                .toList();
+    }
+
+    /// Where the settings send others who look for this controller.
+    Optional<PeerAddress> ownAddress() {
+        return fixedVoters.stream()
+                .filter(voter -> voter.nodeId() == nodeId)
+                .map(voter -> new PeerAddress(voter.host(), voter.port()))
+                .findFirst()
+                .or(() -> Optional.ofNullable(address));
     }
 
     /// The other controllers that the settings name.

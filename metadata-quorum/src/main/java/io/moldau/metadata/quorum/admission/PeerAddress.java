@@ -9,6 +9,14 @@ public record PeerAddress(String host, int port) {
         return new PeerAddress(address.getHost(), address.getPort());
     }
 
+    ControllerAddress toMessage(int controllerId) {
+        return ControllerAddress.newBuilder()
+                .setControllerId(controllerId)
+                .setHost(host)
+                .setPort(port)
+                .build();
+    }
+
     @Override
     public String toString() {
         return host + ":" + port;

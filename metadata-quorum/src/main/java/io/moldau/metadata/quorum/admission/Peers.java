@@ -36,7 +36,7 @@ final class Peers {
 
     private final RaftTransport transport;
     private final Map<Integer, ControllerStatus> latest = new ConcurrentHashMap<>();
-    private final Map<String, PeerAddress> confirmed = new ConcurrentHashMap<>();
+    private final Map<String, ControllerAddress> confirmed = new ConcurrentHashMap<>();
     /// Addresses that others have named. They are only asked; nothing else is sent there before a response.
     private final Set<PeerAddress> hints = new LinkedHashSet<>();
 
@@ -52,16 +52,12 @@ final class Peers {
     /// Where this voter has responded in person; null if it has not.
     @Nullable
     PeerAddress addressOf(String key) {
-        return confirmed.get(key);
+        ControllerAddress found = confirmed.get(key);
+        return found == null ? null : PeerAddress.of(found);
     }
 
     List<ControllerAddress> found() {
-        return confirmed.values().stream()
-                .map(address -> ControllerAddress.newBuilder()
-                        .setHost(address.host())
-                        .setPort(address.port())
-                        .build())
-                .toList();
+        return List.copyOf(confirmed.values());
     }
 
     Set<PeerAddress> hints() {
@@ -105,28 +101,34 @@ final class Peers {
     void learn(Survey survey, ControllerStatus own) {
         for (PeerAddress address : survey.absent()) {
             hints.remove(address);
-            confirmed.values().removeIf(address::equals);
+            confirmed.values().removeIf(found -> PeerAddress.of(found).equals(address));
         }
         for (Map.Entry<PeerAddress, ControllerStatus> response :
                 survey.statuses().entrySet()) {
             ControllerStatus status = response.getValue();
-            confirmed.values().removeIf(address -> address.equals(response.getKey()) && !isAt(status, address));
+            confirmed
+                    .entrySet()
+                    .removeIf(found -> PeerAddress.of(found.getValue()).equals(response.getKey())
+                            && !found.getKey().equals(status.getKey()));
             learn(status, own);
             // A name that several controllers share says nothing about where one of them is.
             if (isOfCluster(status, own)
                     && !status.getKey().isEmpty()
                     && PeerAddress.of(status.getController()).equals(response.getKey())
+                    // It may be a clone of the process at the confirmed address.
+                    && !(status.getSearching() && confirmed.containsKey(status.getKey()))
                     && (confirmed.size() < MAX_PEERS || confirmed.containsKey(status.getKey()))) {
-                confirmed.put(status.getKey(), response.getKey());
+                confirmed.put(status.getKey(), status.getController());
             }
         }
     }
 
-    private boolean isAt(ControllerStatus status, PeerAddress address) {
-        return address.equals(confirmed.get(status.getKey()));
+    private boolean hasMoved(ControllerStatus status) {
+        ControllerAddress known = confirmed.get(status.getKey());
+        return known != null && !status.getSearching() && !known.equals(status.getController());
     }
 
-    /// @return whether there is a new address to ask
+    /// @return whether there is an address to ask
     boolean learn(ControllerStatus status, ControllerStatus own) {
         int id = status.getController().getControllerId();
         if (!isOfCluster(status, own) || id == own.getController().getControllerId()) {
@@ -138,7 +140,7 @@ final class Peers {
         if (own.getFixedVotersCount() > 0) {
             return false;
         }
-        boolean news = hint(status.getController(), own);
+        boolean news = hint(status.getController(), own) || hasMoved(status);
         for (ControllerAddress other : status.getOthersList()) {
             news |= hint(other, own);
         }

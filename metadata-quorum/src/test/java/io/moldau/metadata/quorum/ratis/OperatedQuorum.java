@@ -58,6 +58,9 @@ final class OperatedQuorum implements AutoCloseable {
     /// Several elections, and several repeats of entries.
     static final Duration A_WHILE = Duration.ofMillis(1500);
 
+    /// The machine of a clone.
+    private static final int SPARE = 9;
+
     private static final Time TIME = new SystemTime();
     private static final Uuid CLUSTER = new Uuid(31, 32);
     private static final int ELECTION_TIMEOUT_MS = 250;
@@ -148,22 +151,47 @@ final class OperatedQuorum implements AutoCloseable {
 
     /// @param listed the ids in its `controller.quorum.voters`
     void start(int id, List<Integer> listed) throws IOException {
-        List<Voter> voters = listed.stream().map(this::voter).toList();
-        Voter self = voter(id);
-        QuorumDirectory opened = QuorumDirectory.open(directory(id), id, CLUSTER, random);
+        members.put(id, launch(id, id, listed.stream().map(this::voter).toList(), faults));
+    }
+
+    /// Starts a second process of that voter on its backup, at an address of its own. The caller closes it.
+    ///
+    /// @param listsItself whether its own list of voters has the new address
+    Member startClone(int id, boolean listsItself, FaultHandler itsFaults) throws IOException {
+        copy(root.resolve("backup" + id), directory(SPARE));
+        ports.put(InMemoryRaftNetwork.host(SPARE), InMemoryRaftNetwork.port());
+        List<Voter> voters = IDS.stream()
+                .map(listed -> listed == id && listsItself ? voterOn(id, SPARE) : voter(listed))
+                .toList();
+        return launch(id, SPARE, voters, itsFaults);
+    }
+
+    private Member launch(int id, int machine, List<Voter> voters, FaultHandler itsFaults) throws IOException {
+        Voter self = voterOn(id, machine);
+        QuorumDirectory opened = QuorumDirectory.open(directory(machine), id, CLUSTER, random);
         var hazards = new Hazards();
-        RaftTransport transport = transport(id);
+        RaftTransport transport = transport(machine);
         Admission admission = Admission.start(
                 new AdmissionSettings(
-                        id, directory(id), new PeerAddress(self.host(), self.port()), voters, List.of(), true, 0, ""),
+                        id,
+                        directory(machine),
+                        new PeerAddress(self.host(), self.port()),
+                        voters,
+                        List.of(),
+                        true,
+                        0,
+                        ""),
                 transport,
                 TIME,
                 hazards,
-                faults);
+                itsFaults);
         var config = new RatisQuorumConfig(
                 opened.raftDirectory(),
                 CLUSTER,
-                self,
+                voters.stream()
+                        .filter(voter -> voter.nodeId() == id)
+                        .findFirst()
+                        .orElseThrow(),
                 voters,
                 ELECTION_TIMEOUT_MS,
                 2 * ELECTION_TIMEOUT_MS,
@@ -172,11 +200,11 @@ final class OperatedQuorum implements AutoCloseable {
                 Map.of("raft.server.log.preallocated.size", "16KB"));
         var member = new Member(
                 id,
-                new RatisQuorum(config, opened, transport, TIME, QuorumMetrics.NONE, faults, admission, hazards),
+                new RatisQuorum(config, opened, transport, TIME, QuorumMetrics.NONE, itsFaults, admission, hazards),
                 hazards);
-        network.attach(id, member.quorum.requests());
+        network.attach(machine, member.quorum.requests());
         member.quorum.start(member);
-        members.put(id, member);
+        return member;
     }
 
     void stop(Collection<Integer> ids) {
@@ -205,7 +233,11 @@ final class OperatedQuorum implements AutoCloseable {
     }
 
     private Voter voter(int id) {
-        String host = InMemoryRaftNetwork.host(id);
+        return voterOn(id, id);
+    }
+
+    private Voter voterOn(int id, int machine) {
+        String host = InMemoryRaftNetwork.host(machine);
         return new Voter(id, Uuid.ZERO, host, ports.getOrDefault(host, InMemoryRaftNetwork.port()));
     }
 

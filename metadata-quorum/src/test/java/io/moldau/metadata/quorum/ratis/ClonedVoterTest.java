@@ -1,0 +1,45 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.A_WHILE;
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A second process on a copy of a running voter's directory.
+class ClonedVoterTest {
+
+    /// Followers grant a pre-vote to any process with their leader's name, so this clone would win.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCloneOfTheLeaderEndsWithoutStanding(boolean listsItself, @TempDir Path root) throws Exception {
+        try (var quorum = new OperatedQuorum(root).founded()) {
+            Member leader = quorum.awaitLeader();
+            quorum.backUp(leader.id);
+            var ended = new FaultHandler.Recording();
+
+            Member clone = quorum.startClone(leader.id, listsItself, ended);
+
+            try {
+                quorum.await("the clone to end or lead", () -> !ended.faults().isEmpty() || clone.leads());
+                assertThat(within(A_WHILE, clone::leads)).as("the clone leads").isFalse();
+                assertThat(ended.faults())
+                        .singleElement()
+                        .satisfies(fault -> assertThat(fault.cause())
+                                .hasMessageContaining("Two processes run as controller " + leader.id));
+                assertThat(leader.reports(Hazard.DUPLICATE_BROKER)).isTrue();
+                quorum.write("after");
+                quorum.awaitEverywhere("after");
+                assertThat(quorum.faults.faults()).isEmpty();
+            } finally {
+                clone.quorum.close();
+            }
+        }
+    }
+}
