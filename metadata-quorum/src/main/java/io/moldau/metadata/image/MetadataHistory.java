@@ -43,7 +43,7 @@ public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> del
     }
 
     /// Whether the batch at this offset, written under that activation, is provably not part of this history.
-    boolean excludes(Uuid activationId, long offset, long lastOffset) {
+    public boolean excludes(Uuid activationId, long offset, long lastOffset) {
         if (activationId.equals(Uuid.ZERO) || activations.isEmpty()) {
             return false;
         }

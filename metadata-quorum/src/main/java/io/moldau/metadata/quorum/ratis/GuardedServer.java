@@ -72,8 +72,12 @@ final class GuardedServer {
     }
 
     InstallSnapshotRequestProto stamped(InstallSnapshotRequestProto request) throws IOException {
+        // Ratis takes no later chunk of a transfer whose first one was refused.
         return request.toBuilder()
-                .setUnknownFields(RaftStamp.of(log.incarnation(), null))
+                .setUnknownFields(
+                        request.getSnapshotChunk().getRequestIndex() == 0
+                                ? RaftStamp.withHistory(log.incarnation(), log.history())
+                                : RaftStamp.of(log.incarnation(), null))
                 .build();
     }
 

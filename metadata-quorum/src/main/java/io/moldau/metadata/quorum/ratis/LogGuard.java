@@ -43,6 +43,7 @@ final class LogGuard {
         }
     }
 
+    /// Also keeps a copy of entries beyond the known commit that the leader lacks.
     void check(InstallSnapshotRequestProto request) throws IOException {
         checkIncarnation(request.getServerRequest(), RaftStamp.incarnation(request));
         if (request.getLeaderTerm() < log.currentTerm()) {
@@ -54,6 +55,16 @@ final class LogGuard {
                 || contradictsCommitted(snapshot.getTerm(), snapshot.getIndex())
                 || (snapshot.getIndex() > committed.getIndex() && snapshot.getTerm() < committed.getTerm())) {
             throw diverged(request.getServerRequest(), request.getLeaderTerm());
+        }
+        LeaderHistory history = RaftStamp.history(request);
+        if (history == null) {
+            return;
+        }
+        if (history.lacks(log.lastBatchUpTo(committed.getIndex()))) {
+            throw diverged(request.getServerRequest(), request.getLeaderTerm());
+        }
+        if (history.lacks(log.lastBatchUpTo(log.last().getIndex()))) {
+            truncated.keep(log, committed.getIndex() + 1, request.getLeaderTerm());
         }
     }
 

@@ -96,6 +96,34 @@ final class OwnLog {
         return (int) crc.getValue() ^ data.size();
     }
 
+    LeaderHistory history() {
+        AppliedMetadata.Position position = applied.position();
+        return new LeaderHistory(position.image().history().activations(), position.index());
+    }
+
+    /// The last batch up to that index, or the last applied one if that is later. Reads the entries that are not
+    /// applied, which after a start are all since the snapshot.
+    LeaderHistory.Batch lastBatchUpTo(long lastIndex) throws IOException {
+        AppliedMetadata.Position position = applied.position();
+        Uuid activation = position.image().history().lastActivationId();
+        long offset = position.image().offset();
+        for (long index = position.index() + 1; index <= lastIndex; index++) {
+            LogEntryProto entry = entry(index);
+            if (entry != null && entry.hasStateMachineLogEntry()) {
+                offset = index;
+                for (MetadataRecord record : EntryFormat.decode(
+                                entry.getStateMachineLogEntry().getLogData())
+                        .getRecordsList()) {
+                    if (record.getNoOp().getActivationsCount() > 0) {
+                        activation = MetadataRecords.uuid(
+                                record.getNoOp().getActivationsList().getLast().getId());
+                    }
+                }
+            }
+        }
+        return new LeaderHistory.Batch(activation, offset);
+    }
+
     /// The incarnation in this log, committed or not; zero if there is none.
     Uuid incarnation() throws IOException {
         return incarnationUpTo(Long.MAX_VALUE);

@@ -12,6 +12,7 @@ final class RaftStamp {
 
     private static final int INCARNATION = 1000;
     private static final int FINGERPRINT = 1001;
+    private static final int HISTORY = 1002;
 
     private RaftStamp() {}
 
@@ -31,6 +32,21 @@ final class RaftStamp {
                     UnknownFieldSet.Field.newBuilder().addFixed32(fingerprint).build());
         }
         return fields.build();
+    }
+
+    /// For the first chunk of a snapshot.
+    static UnknownFieldSet withHistory(Uuid incarnation, LeaderHistory history) {
+        var numbers = UnknownFieldSet.Field.newBuilder();
+        history.toNumbers().forEach(numbers::addFixed64);
+        return of(incarnation, null).toBuilder()
+                .addField(HISTORY, numbers.build())
+                .build();
+    }
+
+    /// Null if the sender does not say.
+    static @Nullable LeaderHistory history(Message request) {
+        return LeaderHistory.fromNumbers(
+                request.getUnknownFields().getField(HISTORY).getFixed64List());
     }
 
     /// Null if the sender does not say.

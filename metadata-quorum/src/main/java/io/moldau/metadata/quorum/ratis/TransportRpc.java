@@ -139,7 +139,7 @@ final class TransportRpc implements RaftServerRpc {
                     .send(address.host(), address.port(), kind, RaftBytes.request(request.build()), timeoutMs)
                     .thenCompose(answer -> parsed(parser, answer));
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            // Ratis throws the latter two at whoever reads a log that is being closed.
+            // Ratis throws the latter two when a log is read while it is being closed.
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -9,6 +9,8 @@ import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.op.Bootstrap;
 import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.QuorumListener;
 import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.Voter;
@@ -32,6 +34,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,6 +75,7 @@ final class OperatedQuorum implements AutoCloseable {
         final RatisQuorum quorum;
         final Hazards hazards;
         private volatile int readyIn = -1;
+        private int activatedIn = -1;
 
         private Member(int id, RatisQuorum quorum, Hazards hazards) {
             this.id = id;
@@ -121,13 +125,20 @@ final class OperatedQuorum implements AutoCloseable {
 
     final FaultHandler.Recording faults = new FaultHandler.Recording();
     private final Path root;
+    private final Map<String, String> raftSettings = new HashMap<>(Map.of("raft.server.log.preallocated.size", "16KB"));
     private final SplittableRandom random = new SplittableRandom(1);
     private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
 
     OperatedQuorum(Path root) {
+        this(root, Map.of());
+    }
+
+    /// @param settings further ones of Ratis
+    OperatedQuorum(Path root, Map<String, String> settings) {
         this.root = root;
+        raftSettings.putAll(settings);
         IDS.forEach(id -> ports.put(InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
     }
 
@@ -197,7 +208,7 @@ final class OperatedQuorum implements AutoCloseable {
                 2 * ELECTION_TIMEOUT_MS,
                 20 << 20,
                 3_600_000,
-                Map.of("raft.server.log.preallocated.size", "16KB"));
+                raftSettings);
         var member = new Member(
                 id,
                 new RatisQuorum(config, opened, transport, TIME, QuorumMetrics.NONE, itsFaults, admission, hazards),
@@ -319,9 +330,10 @@ final class OperatedQuorum implements AutoCloseable {
     }
 
     Member awaitLeader() throws InterruptedException {
-        Optional<Member> leader;
-        while ((leader = leader()).isEmpty()) {
+        Optional<Member> leader = leader();
+        while (leader.isEmpty()) {
             await("a leader", () -> leader().isPresent());
+            leader = leader();
         }
         return leader.get();
     }
@@ -339,8 +351,13 @@ final class OperatedQuorum implements AutoCloseable {
                 .setEpoch(leader.readyIn)
                 .setControllerId(leader.id)
                 .setCreatedMs(TIME.milliseconds());
-        if (leader.quorum.applied().image().isEmpty()) {
+        MetadataImage image = leader.quorum.applied().image();
+        if (image.isEmpty()) {
             batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, random));
+        }
+        if (leader.activatedIn != batch.getEpoch()) {
+            leader.activatedIn = batch.getEpoch();
+            batch.addRecords(MetadataHistory.activation(Uuid.random(random), image.offset()));
         }
         MetadataRecord record = MetadataRecords.of(ConfigRecord.newBuilder()
                 .setResourceType(ConfigResource.Type.BROKER.code())

@@ -161,7 +161,7 @@ public final class OperatorDay implements Callable<Optional<String>> {
         String newest = acknowledged.isEmpty() ? "" : acknowledged.getLast();
         List<Member> followers = quorum.running().stream()
                 .filter(member -> member.id != leader.id)
-                .sorted(Comparator.comparing(member -> drawn.indexOf(member.id)))
+                .sorted(Comparator.comparingInt(member -> drawn.indexOf(member.id)))
                 .toList();
         if (followers.isEmpty() || !within(A_WHILE, () -> followers.getFirst().has(newest))) {
             return;

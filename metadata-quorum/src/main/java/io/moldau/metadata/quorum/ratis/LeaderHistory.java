@@ -1,0 +1,51 @@
+package io.moldau.metadata.quorum.ratis;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataHistory;
+import io.moldau.metadata.image.MetadataHistory.Activation;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePVector;
+
+/// The activations in a leader's metadata, sent with its snapshot. A snapshot replaces a follower's log without any
+/// comparison of entries, and terms and offsets repeat in a restored quorum.
+///
+/// @param appliedIndex how far the list is complete
+record LeaderHistory(List<Activation> activations, long appliedIndex) {
+
+    private static final int NUMBERS_PER_ACTIVATION = 3;
+
+    /// A batch in a follower's log.
+    ///
+    /// @param activationId under which it was written; zero if unknown
+    record Batch(Uuid activationId, long offset) {}
+
+    /// Whether the leader provably lacks that batch.
+    boolean lacks(Batch batch) {
+        return new MetadataHistory(TreePVector.from(activations), TreePVector.empty())
+                .excludes(batch.activationId(), batch.offset(), appliedIndex);
+    }
+
+    List<Long> toNumbers() {
+        List<Long> numbers = new ArrayList<>(List.of(appliedIndex));
+        for (Activation activation : activations) {
+            numbers.add(activation.id().mostSignificantBits());
+            numbers.add(activation.id().leastSignificantBits());
+            numbers.add(activation.previousOffset());
+        }
+        return numbers;
+    }
+
+    /// Null if the numbers are not those of [#toNumbers], as when there are none.
+    static @Nullable LeaderHistory fromNumbers(List<Long> numbers) {
+        if (numbers.size() % NUMBERS_PER_ACTIVATION != 1) {
+            return null;
+        }
+        List<Activation> activations = new ArrayList<>();
+        for (int i = 1; i < numbers.size(); i += NUMBERS_PER_ACTIVATION) {
+            activations.add(new Activation(new Uuid(numbers.get(i), numbers.get(i + 1)), numbers.get(i + 2)));
+        }
+        return new LeaderHistory(activations, numbers.getFirst());
+    }
+}
