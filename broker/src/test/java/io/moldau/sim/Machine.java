@@ -1,6 +1,7 @@
 package io.moldau.sim;
 
 import io.moldau.common.time.Time;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Where a process runs: a clock of its own, and a life that ends with the process.
@@ -9,11 +10,16 @@ class Machine implements Time {
     /// In 2026.
     private static final long WALL_ORIGIN_MS = 1_780_000_000_000L;
 
+    /// The threads that read or write the disk. Heartbeats, timers and the controller are not among them.
+    private static final Set<String> DISK_THREADS =
+            Set.of("connection", "replica fetch", "background", "maintenance", "metadata loader", "cleaner");
+
     private final Scheduler scheduler;
     private final String name;
     private final int id;
     private int life;
     private long pausedUntil;
+    private long diskHangsUntil;
     private long wallStepMs;
 
     Machine(Scheduler scheduler, String name, int id) {
@@ -42,10 +48,7 @@ class Machine implements Time {
     final void endLife() {
         life++;
         pausedUntil = 0;
-    }
-
-    final long pausedUntil() {
-        return pausedUntil;
+        diskHangsUntil = 0;
     }
 
     final boolean isPaused() {
@@ -55,6 +58,20 @@ class Machine implements Time {
     /// Nothing happens on this machine before that time.
     final void pauseUntil(long nanos) {
         pausedUntil = nanos;
+    }
+
+    /// A simulated disk call cannot block, so the threads that use the disk stop between two tasks instead.
+    final void hangDiskUntil(long nanos) {
+        diskHangsUntil = nanos;
+    }
+
+    final boolean isDiskHanging() {
+        return diskHangsUntil > scheduler.now();
+    }
+
+    /// The time before which the thread of that name runs nothing.
+    final long blockedUntil(String thread) {
+        return diskHangsUntil > pausedUntil && DISK_THREADS.contains(thread) ? diskHangsUntil : pausedUntil;
     }
 
     /// Somebody sets the wall clock. The monotonic clock does not notice.

@@ -1,18 +1,26 @@
 package io.moldau.sim;
 
 import io.moldau.broker.lifecycle.BrokerRegistrar;
-import io.moldau.metadata.image.TopicImage;
+import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.log.dir.RunMarks;
 import io.moldau.metadata.quorum.SimulatedQuorum;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/// Wipes and restores the disks of brokers and of the quorum, clones brokers, and starts brokers while no quorum is
-/// there. Only the seeds from [#FIRST_SEED] on have an operator, so lower seeds draw nothing for it.
+/// Wipes and restores the disks of brokers and of the quorum, clones and moves brokers, lets disks hang, and starts
+/// brokers while no quorum is there. The simulated quorum has neither addresses nor disks that can hang;
+/// `OperatorFaultsTest` draws those faults against Ratis.
+///
+/// Only the seeds from [#FIRST_SEED] on have an operator, so lower seeds draw nothing for it.
 final class Operator {
 
     static final long FIRST_SEED = 1_000_000;
@@ -26,15 +34,18 @@ final class Operator {
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final SurvivalChecker survival;
+    private final Refusals refusals;
     private final Map<Integer, DiskCopy> backups = new HashMap<>();
     private final List<SimulatedNode> brokers;
     private final List<SimulatedNode> controllers;
     private SimulatedQuorum.Backup quorumBackup = SimulatedQuorum.Backup.EMPTY;
+    private int newHosts;
 
     Operator(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.scheduler().split();
         this.survival = new SurvivalChecker(cluster);
+        this.refusals = new Refusals(cluster);
         this.brokers = cluster.nodes().stream()
                 .filter(node -> cluster.scenario().isBroker(node.id()))
                 .toList();
@@ -55,6 +66,10 @@ final class Operator {
         return survival;
     }
 
+    Refusals refusals() {
+        return refusals;
+    }
+
     int rounds() {
         return 2 + random.nextInt(4);
     }
@@ -69,11 +84,12 @@ final class Operator {
         if (random.nextInt(4) == 0) {
             quorumBackup = cluster.quorum().backup();
         }
-        switch (random.nextInt(19)) {
+        switch (random.nextInt(23)) {
             case 0, 1, 2, 3 -> replaceDisks(1);
             case 4, 5 -> replaceDisks(2 + random.nextInt(2));
             case 6, 7, 8, 9 -> outage();
-            case 10 -> hang(anyBroker());
+            case 10, 19 -> hang(anyBroker());
+            case 20, 21, 22 -> move(1 + random.nextInt(brokers.size()));
             case 11, 12, 13, 14 -> {
                 return loseQuorum(random.nextBoolean());
             }
@@ -116,12 +132,34 @@ final class Operator {
         brokers.forEach(node -> startWithin(node, 3_000));
     }
 
-    /// Simulated disk calls cannot block, so a hanging disk stops its whole process.
     private void hang(SimulatedNode node) {
-        if (node.isRunning() && !cluster.scenario().isController(node.id())) {
-            cluster.log().note(node, "hangs", "");
-            node.pauseUntil(cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(2 + random.nextInt(6)));
+        if (node.isRunning()) {
+            cluster.log().note(node, "disk hangs", "");
+            node.hangDiskUntil(cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(2 + random.nextInt(6)));
         }
+    }
+
+    /// Brokers come back at new addresses or, as pods do, at each other's. One of them may have another disk too.
+    private void move(int count) {
+        List<SimulatedNode> moved = new ArrayList<>(brokers);
+        Collections.shuffle(moved, random);
+        moved.subList(count, moved.size()).clear();
+        List<String> hosts =
+                new ArrayList<>(moved.stream().map(SimulatedNode::host).toList());
+        Collections.rotate(hosts, 1);
+        if (count == 1 || random.nextBoolean()) {
+            hosts.replaceAll(_ -> "host-" + newHosts++);
+        }
+        var end = random.nextBoolean() ? SimulatedNode.End.KILLED : SimulatedNode.End.POWER_LOST_CLEAN;
+        survival.around(() -> moved.forEach(node -> cluster.crash(node, end)));
+        for (int i = 0; i < count; i++) {
+            cluster.log().note(moved.get(i), "moved to", hosts.get(i));
+            moved.get(i).moveTo(hosts.get(i));
+        }
+        if (random.nextInt(3) == 0) {
+            replaceDisk(moved.getFirst());
+        }
+        moved.forEach(node -> startWithin(node, 3_000));
     }
 
     private int controllersAway() {
@@ -138,7 +176,8 @@ final class Operator {
         return seconds;
     }
 
-    /// All controllers come back with empty disks or older copies. Half the time they get their own disks back later.
+    /// All controllers come back with empty disks or older copies. Half the time they get their own disks back
+    /// later; otherwise the operator may let the brokers accept what is left.
     private int loseQuorum(boolean wipe) {
         cluster.log().note(null, wipe ? "quorum wiped" : "quorum rolled back", "");
         SimulatedQuorum.Backup latest = replaceQuorum(wipe ? SimulatedQuorum.Backup.EMPTY : quorumBackup);
@@ -151,7 +190,28 @@ final class Operator {
             after(1_000 * seconds, "quorum put right", () -> replaceQuorum(latest));
             return seconds + 4;
         }
+        if (random.nextBoolean()) {
+            after(1_000 * seconds, "metadata accepted", () -> brokers.forEach(this::acceptMetadata));
+            return seconds + 8;
+        }
         return seconds;
+    }
+
+    /// As `moldau metadata accept` does.
+    private void acceptMetadata(SimulatedNode node) {
+        cluster.log().note(node, "accepts the metadata", "");
+        cluster.crash(node, SimulatedNode.End.KILLED);
+        Path position = SimulatedNode.DISK.resolve(PositionFile.NAME);
+        try {
+            if (node.disk().exists(position)) {
+                RunMarks.invalidate(node.disk(), SimulatedNode.DISK);
+                node.disk().delete(position);
+                node.disk().syncDirectory(SimulatedNode.DISK);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        startWithin(node, 3_000);
     }
 
     /// Brokers on other machines keep running, or are restarted too.
@@ -162,6 +222,7 @@ final class Operator {
         restarted.forEach(node -> cluster.crash(node, SimulatedNode.End.KILLED));
         SimulatedQuorum.Backup before = cluster.quorum().backup();
         cluster.checks().metadata().quorumIsReplaced();
+        refusals.quorumIsReplaced();
         cluster.quorum().restore(with);
         restarted.forEach(node -> startWithin(node, 1_000));
         return before;
@@ -170,7 +231,8 @@ final class Operator {
     /// A copy of a serving broker's directory starts on another machine. It must end with a reason, and the original
     /// must keep its registration.
     private int cloneBroker(SimulatedNode original) {
-        if (refusal() != null || cluster.nodes().stream().anyMatch(node -> !node.isRunning() || node.isPaused())) {
+        if (!refusals.isEmpty()
+                || cluster.nodes().stream().anyMatch(node -> !node.isRunning() || node.isDiskHanging())) {
             return 1;
         }
         cluster.log().note(original, "cloned", "");
@@ -203,36 +265,5 @@ final class Operator {
     /// Starts every node that is down, soon.
     void startAll() {
         cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(node -> startWithin(node, 3_000));
-    }
-
-    /// What the cluster refuses to serve, null if nothing.
-    @Nullable
-    String refusal() {
-        var image = cluster.checks().metadata().image();
-        for (SimulatedNode node : brokers) {
-            var process = node.process();
-            var broker = process == null ? null : process.broker();
-            if (broker == null
-                    || !image.cluster().isUnfenced(node.id())
-                    || broker.registrar().brokerEpoch()
-                            != cluster.checks().metadata().brokerEpoch(node.id())) {
-                return node + " does not serve";
-            }
-        }
-        for (TopicImage topic : image.topics().topics()) {
-            for (var partition : topic.partitions().values()) {
-                if (!partition.hasLeader()
-                        || partition.isr().size() < partition.replicas().size()) {
-                    return topic.name() + " has a partition without a leader or a full ISR: " + partition;
-                }
-            }
-        }
-        return null;
-    }
-
-    boolean isHazardRaised() {
-        return cluster.nodes().stream()
-                .map(SimulatedNode::process)
-                .anyMatch(it -> it != null && !it.hazards().all().isEmpty());
     }
 }

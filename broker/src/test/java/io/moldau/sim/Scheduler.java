@@ -110,9 +110,10 @@ final class Scheduler {
                 if (machine.life() != next.life) {
                     continue;
                 }
-                if (machine.pausedUntil() > next.nanos) {
+                long blockedUntil = machine.blockedUntil(next.what);
+                if (blockedUntil > next.nanos) {
                     // The sequence keeps those that wait in order.
-                    next.nanos = machine.pausedUntil();
+                    next.nanos = blockedUntil;
                     events.add(next);
                     continue;
                 }

@@ -66,6 +66,14 @@ abstract class SimulatedClient extends Machine {
         return connection;
     }
 
+    /// Whichever machine has the address that this client knows for the broker.
+    private int machineOf(int broker) {
+        var registration = image.cluster().broker(broker);
+        return registration == null
+                ? broker
+                : cluster.nodeOf(registration.listeners().getFirst().host());
+    }
+
     /// Sends a request of the Kafka protocol.
     final <M extends Message> CompletableFuture<M> send(
             int node, ApiKey api, int version, Message request, Class<M> type) {
@@ -76,9 +84,10 @@ abstract class SimulatedClient extends Machine {
             int node, ApiKey api, int version, Message request, Class<M> type, long timeoutMs) {
         short v = (short) version;
         ByteBuffer bytes = Encoded.of(request, v);
-        return connection(node)
+        int machine = machineOf(node);
+        return connection(machine)
                 .<ByteBuffer>call(api.name(), timeoutMs, (exchange, answer) -> {
-                    SimulatedNode.Process process = cluster.node(node).process();
+                    SimulatedNode.Process process = cluster.processAt(machine);
                     if (process != null) {
                         process.serve(exchange, api, v, bytes, name(), answer);
                     }

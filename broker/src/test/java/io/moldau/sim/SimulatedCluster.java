@@ -31,6 +31,9 @@ final class SimulatedCluster {
 
     private static final long MAX_STEPS = 3_000_000;
 
+    /// The machine behind a host name that nobody has any more. It refuses connections.
+    private static final int NOWHERE = -1;
+
     private final long seed;
     private final EventLog log;
     private final Scheduler scheduler;
@@ -126,13 +129,22 @@ final class SimulatedCluster {
         return machine;
     }
 
-    private SimulatedNode.@Nullable Process processAt(int address) {
+    SimulatedNode.@Nullable Process processAt(int address) {
+        if (address == NOWHERE) {
+            return null;
+        }
         SimulatedNode machine = address < nodes.size() ? node(address) : address == nodes.size() ? spare : null;
         return machine == null ? null : machine.process();
     }
 
+    /// The machine that has this host name now.
     int nodeOf(String host) {
-        return Integer.parseInt(host.substring(host.indexOf('-') + 1));
+        for (SimulatedNode node : nodes) {
+            if (node.host().equals(host)) {
+                return node.id();
+            }
+        }
+        return spare != null && spare.host().equals(host) ? spare.id() : NOWHERE;
     }
 
     @Nullable
@@ -220,7 +232,7 @@ final class SimulatedCluster {
         check();
     }
 
-    /// After an operator's faults the cluster may refuse to serve, but not without raising a hazard.
+    /// After an operator's faults the cluster may refuse to serve, but not without naming the cause.
     private void runWith(Operator faults) {
         faults.start();
         advance(5, () -> false);
@@ -230,8 +242,8 @@ final class SimulatedCluster {
         }
         advance(4, () -> false);
         producers.forEach(SimulatedProducer::stopMakingRecords);
-        if (!advance(RECOVERY_SECONDS / 2, () -> faults.refusal() == null) && !faults.isHazardRaised()) {
-            fail("no hazard is raised, yet " + faults.refusal(), null);
+        if (!advance(RECOVERY_SECONDS / 2, faults.refusals()::isEmpty)) {
+            faults.refusals().unexplained().ifPresent(refusal -> fail(refusal, null));
         }
         faults.survival().finalLook();
         check();

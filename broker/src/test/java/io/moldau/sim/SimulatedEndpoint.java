@@ -34,7 +34,7 @@ final class SimulatedEndpoint implements LeaderEndpoint {
         ByteBuffer bytes = Encoded.of(request, FETCH_VERSION);
         return connection
                 .<ByteBuffer>call("replica fetch", timeoutMs, (exchange, answer) -> {
-                    SimulatedNode.Process process = cluster.node(to).process();
+                    SimulatedNode.Process process = cluster.processAt(to);
                     if (process == null) {
                         answer.accept(null, new ApiException(Errors.NETWORK_EXCEPTION));
                     } else {

@@ -122,6 +122,7 @@ final class SimulatedNode extends Machine {
     private final SplittableRandom random;
     private final SimulatedStorage disk;
     private final int brokerId;
+    private String host;
     private @Nullable Process process;
 
     SimulatedNode(SimulatedCluster cluster, int id) {
@@ -133,6 +134,7 @@ final class SimulatedNode extends Machine {
     SimulatedNode(SimulatedCluster cluster, int id, int brokerId) {
         super(cluster.scheduler(), "node-" + id, id);
         this.brokerId = brokerId;
+        this.host = name();
         this.cluster = cluster;
         this.scenario = cluster.scenario();
         this.random = cluster.scheduler().split();
@@ -151,6 +153,16 @@ final class SimulatedNode extends Machine {
 
     SimulatedStorage disk() {
         return disk;
+    }
+
+    /// Where its broker listens.
+    String host() {
+        return host;
+    }
+
+    /// Only while no process runs.
+    void moveTo(String newHost) {
+        host = newHost;
     }
 
     void start() {
@@ -410,7 +422,8 @@ final class SimulatedNode extends Machine {
             var fetchers = new ReplicaFetchers(
                     partitions,
                     registrar::brokerEpoch,
-                    (broker, host, port) -> new SimulatedEndpoint(cluster, SimulatedNode.this, broker),
+                    (_, leaderHost, _) ->
+                            new SimulatedEndpoint(cluster, SimulatedNode.this, cluster.nodeOf(leaderHost)),
                     new HungUpBrokers(cache::image, SimulatedNode.this),
                     new FetcherSettings(1, 1 << 20, 10 << 20, 500, 1_000, 3_000, 1, LISTENER),
                     SimulatedNode.this,
@@ -602,7 +615,7 @@ final class SimulatedNode extends Machine {
                     .addEndpoints(EndpointRecord.newBuilder()
                             .setListener(LISTENER)
                             .setSecurityProtocol(LISTENER)
-                            .setHost(name())
+                            .setHost(host)
                             .setPort(PORT))
                     .addFeatures(FeatureRange.newBuilder()
                             .setName(FeaturesImage.METADATA_VERSION)

@@ -19,9 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dmoldau.seed=N` replays one, with `-Dmoldau.trace=true` event by event.
 class SimulationTest {
 
-    private static final long SEEDS = 100;
+    private static final boolean LONG = Boolean.getBoolean("moldau.long");
+
+    private static final long SEEDS = LONG ? 100 : 20;
     private static final long AMBUSH_SEEDS = 4;
-    private static final long OPERATOR_SEEDS = 20;
+    private static final long OPERATOR_SEEDS = LONG ? 100 : 8;
+    private static final long PROGRESS_SEEDS = 100;
 
     /// Each seed runs on one thread; so many of them at a time.
     private static final int THREADS = 2;
@@ -72,14 +75,19 @@ class SimulationTest {
     private Map<Long, String> failures(AtomicLong next, long end) {
         Map<Long, String> failed = new TreeMap<>();
         for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
+            if (seed % PROGRESS_SEEDS == 0) {
+                System.out.println("simulation: seed " + seed + " begins, the last is " + (end - 1));
+            }
             try {
                 cluster(seed).run();
             } catch (SimulationFailure failure) {
                 String message = String.valueOf(failure.getMessage());
+                String firstLine = message.lines().findFirst().orElse(message);
+                System.out.println("simulation: " + firstLine);
                 // The whole story of each thread's first one is enough.
                 failed.put(
                         seed,
-                        failed.isEmpty() ? message : message.lines().findFirst().orElse(message));
+                        failed.isEmpty() ? message : firstLine);
             }
         }
         return failed;
