@@ -1187,6 +1187,9 @@ public final class RatisQuorum implements MetadataQuorum {
         if (current != null) {
             closeServer(current);
         }
+        if (!requests.awaitInstallation()) {
+            LOG.warn("a metadata snapshot is still being installed while the quorum closes");
+        }
         try {
             CommitMark.Mark committed = committed();
             if (current != null && whole && committed != null) {

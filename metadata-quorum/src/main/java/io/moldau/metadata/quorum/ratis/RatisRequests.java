@@ -25,6 +25,7 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
 
     private static final int THREADS = 4;
     private static final int WAITING = 64;
+    private static final long INSTALLATION_TIMEOUT_SECONDS = 5;
 
     private final Supplier<@Nullable GuardedServer> server;
     private final Map<RaftMessage, RaftRequests> own;
@@ -108,5 +109,18 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         messages.shutdown();
         entries.shutdown();
         snapshots.shutdown();
+    }
+
+    /// After [#close]: waits for a snapshot that is being installed. Ratis' own close does not, and the installation
+    /// would write to a directory that another server may have opened by then.
+    ///
+    /// @return false if it has not ended in time
+    boolean awaitInstallation() {
+        try {
+            return snapshots.awaitTermination(INSTALLATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 }
