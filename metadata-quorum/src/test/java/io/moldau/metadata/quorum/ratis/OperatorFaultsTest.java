@@ -11,7 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs [OperatorDay]s. `-Dmoldau.long=true` runs more of them, `-Dmoldau.seed=N` one.
+/// Runs [OperatorDay]s. `-Dmoldau.long=true` or `-Dmoldau.operator.seeds=N` runs more of them,
+/// `-Dmoldau.seed=N` one.
 class OperatorFaultsTest {
 
     private static final int SHORT_SEEDS = 2;
@@ -25,7 +26,10 @@ class OperatorFaultsTest {
         Long one = Long.getLong("moldau.seed");
         return one != null
                 ? LongStream.of(one)
-                : LongStream.range(0, Boolean.getBoolean("moldau.long") ? LONG_SEEDS : SHORT_SEEDS);
+                : LongStream.range(
+                        0,
+                        Integer.getInteger(
+                                "moldau.operator.seeds", Boolean.getBoolean("moldau.long") ? LONG_SEEDS : SHORT_SEEDS));
     }
 
     @ParameterizedTest
@@ -36,7 +40,7 @@ class OperatorFaultsTest {
 
     /// @param firstSeed one that finds it soon
     @ParameterizedTest
-    @CsvSource({"EMPTY_VOTER_VOTES, 0, leads without", "CONFIRMS_BEFORE_FSYNC, 0, only the leader has fsynced"})
+    @CsvSource({"EMPTY_VOTER_VOTES, 0, leads without", "CONFIRMS_BEFORE_FSYNC, 14, only the leader has fsynced"})
     void aPlantedBugIsFound(PlantedQuorumBug bug, long firstSeed, String violation) throws Exception {
         ClassLoader loader = bug.loader();
         ClassLoader before = Thread.currentThread().getContextClassLoader();

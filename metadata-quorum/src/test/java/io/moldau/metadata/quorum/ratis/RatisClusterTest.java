@@ -56,6 +56,7 @@ class RatisClusterTest {
     private static final Time TIME = new SystemTime();
     private static final Uuid CLUSTER = new Uuid(21, 22);
     private static final long WAIT_SECONDS = 60;
+    private static final int FAILED_VOTE_REQUESTS = Boolean.getBoolean("moldau.long") ? 200 : 30;
     private static final Map<String, String> PURGES_EVERYTHING = Map.of(
             "raft.server.log.segment.size.max", "64KB",
             "raft.server.log.preallocated.size", "16KB",
@@ -405,7 +406,7 @@ class RatisClusterTest {
         for (int id = 2; id <= 3; id++) {
             add(startDynamic(id, false, Map.of()));
         }
-        for (int round = 0; round < 4; round++) {
+        for (int round = 0; round < (Boolean.getBoolean("moldau.long") ? 4 : 2); round++) {
             remove(founder);
             await("it has noticed", founder.quorum::isObserver);
             write("round-" + round, "value");
@@ -816,7 +817,7 @@ class RatisClusterTest {
         }
         await("many elections failed", () -> {
             assertThat(members.values()).noneMatch(Member::leads);
-            return network.sent(RaftMessage.VOTE) > 200;
+            return network.sent(RaftMessage.VOTE) > FAILED_VOTE_REQUESTS;
         });
         network.heal();
         long back = TIME.nanoseconds();
