@@ -85,9 +85,7 @@ class SimulationTest {
                 String firstLine = message.lines().findFirst().orElse(message);
                 System.out.println("simulation: " + firstLine);
                 // The whole story of each thread's first one is enough.
-                failed.put(
-                        seed,
-                        failed.isEmpty() ? message : firstLine);
+                failed.put(seed, failed.isEmpty() ? message : firstLine);
             }
         }
         return failed;
