@@ -36,6 +36,7 @@ final class ControllerLink implements NodeToController, ControllerChannels {
 
     private static final long TIMEOUT_MS = 2_000;
     private static final long FETCH_TIMEOUT_MS = 12_000;
+    private static final int BRIEF_POLL_MS = 1_000;
 
     private final SimulatedNetwork network;
     private final Machine machine;
@@ -44,6 +45,7 @@ final class ControllerLink implements NodeToController, ControllerChannels {
     private final IntFunction<@Nullable NodeToController> local;
     private final Map<Integer, SimulatedNetwork.Connection> connections = new HashMap<>();
     private final Supplier<MetadataPosition> seen;
+    private int maxWaitMs = Integer.MAX_VALUE;
     private int active;
     private int followed;
 
@@ -63,6 +65,11 @@ final class ControllerLink implements NodeToController, ControllerChannels {
         this.local = local;
         this.active = machine.id() % controllers;
         this.followed = machine.id() % controllers;
+    }
+
+    /// Limits the long poll as a real node does, so that a controller that stays behind is left as soon.
+    void pollBriefly() {
+        maxWaitMs = BRIEF_POLL_MS;
     }
 
     private <R> CompletableFuture<R> ask(
@@ -127,8 +134,11 @@ final class ControllerLink implements NodeToController, ControllerChannels {
 
     @Override
     public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
+        var bounded = request.toBuilder()
+                .setMaxWaitMs(Math.min(request.getMaxWaitMs(), maxWaitMs))
+                .build();
         return this.<FetchMetadataResponse>ask(
-                        followed, true, "fetch metadata", controller -> controller.fetchMetadata(request))
+                        followed, true, "fetch metadata", controller -> controller.fetchMetadata(bounded))
                 .whenComplete((response, failure) -> {
                     if (response != null && response.getLeaderId() >= 0) {
                         active = response.getLeaderId();

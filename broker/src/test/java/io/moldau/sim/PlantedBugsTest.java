@@ -17,6 +17,7 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
+            Map.entry(PlantedBug.IGNORE_LEADER_EPOCH, 1L),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
             Map.entry(PlantedBug.ACK_WITH_STALE_ISR, Ambush.LATE_SHRINK),
@@ -24,15 +25,15 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.COORDINATOR_SERVES_UNLOADED, 1L),
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
-            Map.entry(PlantedBug.LATE_END_TXN, 17L),
+            Map.entry(PlantedBug.LATE_END_TXN, 24L),
             Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 34L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 12L),
             Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 25L),
-            Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 8),
-            Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED),
-            Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 2));
+            Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
+            Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
+            Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));
 
     @TempDir
     Path scratch;

@@ -60,7 +60,10 @@ final class Refusals {
         var process = node.process();
         var broker = process == null ? null : process.broker();
         var registration = image.cluster().broker(node.id());
-        return broker != null
+        return process != null
+                && broker != null
+                // One that refuses further metadata can stay registered, if the quorum has lost only no-ops.
+                && !process.hazards().blocksReadiness()
                 && registration != null
                 && !registration.fenced()
                 && registration.epoch() == broker.registrar().brokerEpoch()

@@ -373,6 +373,10 @@ final class SimulatedNode extends Machine {
                     scenario.controllers(),
                     cluster::controllerAt,
                     seen::position);
+            if (scenario.family() == Scenario.Family.OPERATOR) {
+                // How soon a broker finds the controller that refuses it depends on this.
+                link.pollBriefly();
+            }
             var timer = thread("timer").asTimer();
             var background = SimulatedExecutor.pool(SimulatedNode.this, "background");
             var cache = new MetadataCache(timer);
