@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
             "Partitions, brokers, their hazards, addresses and disks, the quorum, groups; and of the nodes whose admin listener is"
                     + " named or is at its usual place, readiness, hazards, advertised addresses, file limit,"
                     + " connections that were closed, and clock. The exit status is 1 if there"
-                    + " is a problem, and 0 for warnings."
+                    + " is a problem, and 0 for warnings. While a hazard keeps one of these nodes from being ready,"
+                    + " the default of --timeout is " + DoctorCommand.DOUBTFUL_SECONDS + "."
         },
         footer = {
             "",
@@ -44,7 +45,7 @@ final class DoctorCommand implements Callable<Integer> {
     private static final int MOST_GROUPS = 500;
 
     /// The default of `--timeout` while a node reports that the quorum may be gone.
-    private static final int DOUBTFUL_SECONDS = 3;
+    static final int DOUBTFUL_SECONDS = 3;
 
     private final ToolContext context;
 
