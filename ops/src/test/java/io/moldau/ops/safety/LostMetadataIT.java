@@ -87,6 +87,7 @@ class LostMetadataIT {
         controller.stop();
         Volumes.copy(controller.plan().data(), folder.resolve("backup"));
         controller.start();
+        cluster.await("an active controller", SOON, () -> cluster.view().activeController() == controller.id());
         write("young");
         Path segment = broker.plan().data().resolve("young-0/00000000000000000000.log");
         byte[] records = Files.readAllBytes(segment);
