@@ -1,14 +1,15 @@
 package io.moldau.ops.safety;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.moldau.ops.chaos.cluster.Await;
 import io.moldau.ops.node.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -20,10 +21,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is deleted stays deleted, and what is to be kept forever stays. The node has a cleaner that looks often, and
-/// every other long duration at its maximum.
+/// What is deleted stays deleted, and what is to be kept forever stays. The node has a cleaner that looks often.
+@Timeout(300)
 class ErasureIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -51,9 +53,7 @@ class ErasureIT {
 
     @BeforeAll
     static void start() {
-        var options = new ArrayList<>(List.of("log.cleaner.backoff.ms=50"));
-        NEVER.forEach(key -> options.add(key + "=" + Long.MAX_VALUE));
-        node = NodeProcess.start(folder, options.toArray(String[]::new));
+        node = NodeProcess.start(folder, "log.cleaner.backoff.ms=50", "admin.listener=" + freeAdminListener());
         admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
     }
 
@@ -95,6 +95,43 @@ class ErasureIT {
                 node::output);
     }
 
+    /// On a node of its own, as an overflow can end the node and would fail the other tests too.
+    @Test
+    void aNodeWorksWithEveryLongDurationAtItsMaximum(@TempDir Path data) throws Exception {
+        var options = Stream.concat(
+                NEVER.stream().map(key -> key + "=" + Long.MAX_VALUE),
+                Stream.of("admin.listener=" + freeAdminListener()));
+        var partition = new TopicPartition("records", 0);
+        try (var patient = NodeProcess.start(data, options.toArray(String[]::new));
+                var consumer = TextClients.consumer(patient.bootstrap(), Map.of("group.id", "readers"))) {
+            var producer = TextClients.producer(
+                    patient.bootstrap(), Map.of("transactional.id", "writer", "max.block.ms", 30_000));
+            try {
+                assertThatCode(() -> {
+                            producer.initTransactions();
+                            producer.beginTransaction();
+                            producer.send(new ProducerRecord<>(partition.topic(), "k", "v"))
+                                    .get();
+                            producer.sendOffsetsToTransaction(
+                                    Map.of(partition, new OffsetAndMetadata(1)), consumer.groupMetadata());
+                            producer.commitTransaction();
+                        })
+                        .as(patient::output)
+                        .doesNotThrowAnyException();
+            } finally {
+                // An orderly close would wait for a node that has ended.
+                producer.close(Duration.ZERO);
+            }
+            assertThat(TextClients.read(patient.bootstrap(), partition, 0)).containsExactly("k=v");
+            patient.stop();
+            assertThat(patient.output()).doesNotContain(" ERROR ");
+        }
+    }
+
+    private static String freeAdminListener() {
+        return "http://127.0.0.1:" + NodeProcess.freePort();
+    }
+
     @Test
     void theLongestDeleteRetentionKeepsATombstone() throws Exception {
         var partition = compacted("tombstones");
@@ -128,8 +165,8 @@ class ErasureIT {
             compact(producer, partition, "new");
         }
         assertThat(TextClients.read(node.bootstrap(), partition, offset))
-                .contains("person=null")
-                .doesNotContain("person=address");
+                .doesNotContain("person=address")
+                .contains("person=null");
     }
 
     @Test
