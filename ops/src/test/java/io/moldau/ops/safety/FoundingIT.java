@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which controllers may found a cluster, and what a start with other voters than the founding ones does.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
 class FoundingIT {
 
@@ -29,7 +30,6 @@ class FoundingIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void aSingleVoterIsNotOverwrittenByTwoThatStartFirst() throws Exception {
         var plan = Drill.unreplicated(folder).combined(3).with("moldau.cluster.id", "cmV2aWV3LWNsdXN0ZXItMQ");
         try (var drill = Drill.prepare(plan)) {
@@ -67,7 +67,6 @@ class FoundingIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void twoOfThreeFoundAClusterOnlyWhenOrderedTo() throws Exception {
         try (var drill = Drill.prepare(Drill.unreplicated(folder).combined(3))) {
             drill.launch(1, 2);
