@@ -98,6 +98,9 @@ final class Refusals {
                     partition.replicas().stream()
                             .anyMatch(id -> absent.contains(id) || raises(id, Hazard.NO_COMPLETE_REPLICA))));
         }
+        if (absent.contains(partition.leader())) {
+            return Optional.empty();
+        }
         // No simulated disk is full here, so a follower that serves has no reason to stay behind.
         return partition.replicas().stream()
                 .filter(id -> !partition.isr().contains(id) && !absent.contains(id))

@@ -492,7 +492,7 @@ final class SimulatedNode extends Machine {
                                     incarnation,
                                     List.of(
                                             evidence,
-                                            new StrayLogs(brokerId, logDirs, seen::vouchesFor),
+                                            new StrayLogs(brokerId, logDirs, seen::isCoveredBy),
                                             new PartitionChangesPublisher(
                                                     partitions, (image, topic) -> scenario.settings(topic)),
                                             assignments,
