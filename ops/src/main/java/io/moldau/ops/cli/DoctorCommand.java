@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Partitions, brokers, their hazards, addresses and disks, the quorum, groups; and of the nodes whose admin listener is"
                     + " named or is at its usual place, readiness, hazards, advertised addresses, file limit,"
                     + " connections that were closed, and clock. The exit status is 1 if there"
-                    + " is a problem, and 0 for warnings. While a hazard keeps one of these nodes from being ready,"
+                    + " is a problem, and 0 for warnings. While a named node is down, or a hazard keeps one from being ready,"
                     + " the default of --timeout is " + DoctorCommand.DOUBTFUL_SECONDS + "."
         },
         footer = {

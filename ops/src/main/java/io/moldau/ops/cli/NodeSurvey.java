@@ -16,17 +16,20 @@ import java.util.OptionalDouble;
 /// What the admin listeners of nodes report. They respond also when the cluster does not.
 ///
 /// @param hazards of all nodes that responded; `findings` has them too
-record NodeSurvey(List<Finding> findings, List<HazardReport> hazards) {
+/// @param namedNodeIsDown whether a node that the operator named did not respond
+record NodeSurvey(List<Finding> findings, List<HazardReport> hazards, boolean namedNodeIsDown) {
 
     static NodeSurvey of(AskedNodes asked, Time time) {
         List<Finding> findings = new ArrayList<>();
         List<HazardReport> hazards = new ArrayList<>();
         List<Diagnosis.NodeAnswer> answers = new ArrayList<>();
+        boolean down = false;
         for (URI node : asked.all()) {
             Machine.Answer ready = asked.ask(node, "/ready");
             long nowMs = time.milliseconds();
             if (ready.status() == 0) {
                 if (!asked.named().isEmpty()) {
+                    down = true;
                     findings.add(Finding.problem(
                             "The admin listener " + node + " does not answer: " + ready.body() + ".",
                             "Does the node run, and is its admin.listener bound to an address that is reached from"
@@ -47,16 +50,16 @@ record NodeSurvey(List<Finding> findings, List<HazardReport> hazards) {
             answers.add(new Diagnosis.NodeAnswer(node.toString(), ready.status() == 200, ready.body(), metrics, ahead));
         }
         findings.addAll(Diagnosis.nodes(answers));
-        return new NodeSurvey(List.copyOf(findings), List.copyOf(hazards));
+        return new NodeSurvey(List.copyOf(findings), List.copyOf(hazards), down);
     }
 
     boolean refusesMetadata() {
         return hazards.stream().anyMatch(HazardReport::isRefusedMetadata);
     }
 
-    /// Whether a node is out of service for a hazard. All such hazards concern the quorum, which may be gone.
+    /// Whether the quorum may be gone: all hazards that block readiness concern it, and a dead controller raises none.
     boolean doubtsQuorum() {
-        return hazards.stream().anyMatch(HazardReport::blocksReadiness);
+        return namedNodeIsDown || hazards.stream().anyMatch(HazardReport::blocksReadiness);
     }
 
     /// How far the other clock is ahead, to a second.

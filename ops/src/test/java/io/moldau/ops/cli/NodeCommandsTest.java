@@ -186,6 +186,13 @@ class NodeCommandsTest {
     }
 
     @Test
+    void theDoctorWaitsBrieflyForAClusterWhoseNamedNodeIsDown() {
+        assertThat(typed.run("doctor --node " + ADMIN)).isEqualTo(1);
+
+        assertThat(typed.client).containsEntry("default.api.timeout.ms", "3000");
+    }
+
+    @Test
     void theDoctorDoesNotAskAClusterWhoseMetadataANamedNodeRefuses() {
         typed.machine.answer(ADMIN + "/ready", 503, readyWith("stale_metadata"));
 
