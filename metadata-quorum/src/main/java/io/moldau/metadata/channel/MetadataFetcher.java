@@ -162,9 +162,10 @@ public final class MetadataFetcher implements AutoCloseable {
             return;
         }
         NodeToController channel = channels.current();
-        // A node without a stored position must still not continue its image with another history.
+        // The image can be ahead of the stored position, which leaves out no-ops or is absent. Continuing it with
+        // another history would skip that history's changes below the image's offset.
         MetadataPosition stored = seen.get();
-        MetadataPosition position = stored.isNone() ? lastLoaded : stored;
+        MetadataPosition position = lastLoaded.offset() > stored.offset() ? lastLoaded : stored;
         FetchMetadataRequest request = FetchMetadataRequest.newBuilder()
                 .setClusterId(MetadataRecords.id(clusterId))
                 .setIncarnation(MetadataRecords.id(
@@ -238,9 +239,7 @@ public final class MetadataFetcher implements AutoCloseable {
         }
         if (response.getEntriesCount() > 0) {
             loader.entries(response.getEntriesList());
-            if (seen.get().isNone()) {
-                lastLoaded = MetadataPosition.of(loader.image());
-            }
+            lastLoaded = MetadataPosition.of(loader.image());
             lastTerm = response.getEntries(response.getEntriesCount() - 1).getTerm();
         }
         advance(response.getNextIndex());

@@ -6,6 +6,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
@@ -300,6 +301,7 @@ class MetadataFetchTest {
     private final class Channel implements NodeToController {
         private final MetadataFetchService service;
         private boolean broken;
+        private MetadataPosition lastSeen = MetadataPosition.NONE;
 
         Channel(MetadataFetchService service) {
             this.service = service;
@@ -311,6 +313,7 @@ class MetadataFetchTest {
 
         @Override
         public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
+            lastSeen = MetadataPosition.from(request.getSeen());
             return broken ? refused() : service.fetchMetadata(request);
         }
 
@@ -441,6 +444,32 @@ class MetadataFetchTest {
         assertThat(fetcher.whenCaughtUp()).isCompleted();
         assertThat(fetcher.appliedIndex()).isEqualTo(group.committedIndex());
         assertThat(faults.faults()).isEmpty();
+    }
+
+    /// A quorum that is restored to the stored position repeats the later offsets with other entries.
+    @Test
+    void aFollowerAsksForAHistoryWithAllThatItHasLoaded() {
+        bootstrap();
+        MetadataPosition stored = activate(1);
+        MetadataPosition loaded = activate(2);
+        var channel = new Channel(service(0));
+        ManualEventLoop loop = loop();
+        var fetcher = new MetadataFetcher(
+                5,
+                TestImages.CLUSTER,
+                Uuid.ZERO,
+                ControllerChannels.only(channel),
+                new MetadataLoader(loop, time, faults, List.of()),
+                scratch.resolve("snapshot"),
+                loop,
+                time,
+                () -> stored,
+                new Hazards());
+
+        fetcher.start();
+        runAll();
+
+        assertThat(channel.lastSeen).isEqualTo(loaded);
     }
 
     @Test
