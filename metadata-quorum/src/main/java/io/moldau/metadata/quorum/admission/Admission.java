@@ -351,7 +351,9 @@ public final class Admission implements AutoCloseable {
         boolean wasSearching = clones.isSearching();
         Set<PeerAddress> addresses = clones.poll(time.nanoseconds());
         if (!addresses.isEmpty()) {
-            ControllerStatus own = status(state);
+            ControllerStatus own = status(state).toBuilder()
+                    .setToOwnAddress(clones.isOwnAddress(addresses))
+                    .build();
             var _ = peers.ask(addresses, own)
                     .thenAccept(result -> thread.later(0, () -> {
                         clones.responded(result, own, time.nanoseconds());

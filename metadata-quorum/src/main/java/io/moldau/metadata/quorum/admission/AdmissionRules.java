@@ -106,7 +106,7 @@ final class AdmissionRules {
                 .allMatch(other -> other.getCurrentTerm() <= leaderTerm);
     }
 
-    private static boolean mayShareHistory(ControllerStatus other, Uuid incarnation) {
+    static boolean mayShareHistory(ControllerStatus other, Uuid incarnation) {
         Uuid theirs = MetadataRecords.uuid(other.getIncarnation());
         return incarnation.equals(Uuid.ZERO) || theirs.equals(Uuid.ZERO) || theirs.equals(incarnation);
     }

@@ -4,6 +4,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.record.MetadataRecords;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,8 +24,11 @@ final class CloneSearch {
     private static final long HAZARD_NANOS = TimeUnit.MINUTES.toNanos(15);
     private static final int MAX_ADDRESSES = 64;
 
-    /// Both processes compare the same two statuses, so exactly one of them ends: the greater.
-    private static final Comparator<ControllerStatus> SENIORITY = Comparator.comparing(ControllerStatus::getSearching)
+    /// Both processes compare the same two statuses, so exactly one of them ends: the greater. The one at the
+    /// listed address stays even if it started later, because only it can be reached.
+    private static final Comparator<ControllerStatus> SENIORITY = Comparator.comparing(
+                    ControllerStatus::getToOwnAddress)
+            .thenComparing(ControllerStatus::getSearching)
             .thenComparingLong(ControllerStatus::getStartedMs)
             .thenComparingLong(ControllerStatus::getStartedNanos);
 
@@ -33,9 +37,11 @@ final class CloneSearch {
     private final FaultHandler faults;
     private final Set<PeerAddress> known = new HashSet<>();
     private final Set<PeerAddress> unasked = new LinkedHashSet<>();
+    /// No process has responded there as this voter yet. One may be down, paused, cut off or still starting.
+    private final Set<PeerAddress> silent = new LinkedHashSet<>();
+
     private boolean surveyed;
     private boolean asking;
-    private boolean ownAddressSilent;
     private long askedNanos;
     private long metNanos;
     private boolean raised;
@@ -85,29 +91,36 @@ final class CloneSearch {
         if (!surveyed || asking || refused) {
             return Set.of();
         }
-        // The process that has this address may be paused or cut off.
-        if (ownAddressSilent && nowNanos - askedNanos >= RETRY_NANOS) {
-            settings.ownAddress().ifPresent(unasked::add);
+        if (unasked.isEmpty() && nowNanos - askedNanos >= RETRY_NANOS) {
+            unasked.addAll(silent);
         }
-        Set<PeerAddress> due = Set.copyOf(unasked);
-        unasked.clear();
+        Set<PeerAddress> due =
+                settings.ownAddress().filter(unasked::contains).map(Set::of).orElse(Set.copyOf(unasked));
+        unasked.removeAll(due);
         asking = !due.isEmpty();
         searched |= !asking;
         return due;
+    }
+
+    /// Whether these addresses, from [#poll], are the one at which the settings list this voter.
+    boolean isOwnAddress(Set<PeerAddress> addresses) {
+        return settings.ownAddress().filter(addresses::contains).isPresent();
     }
 
     /// @param own the status that was sent
     void responded(Survey result, ControllerStatus own, long nowNanos) {
         asking = false;
         askedNanos = nowNanos;
-        settings.ownAddress().ifPresent(address -> {
-            if (result.statuses().containsKey(address) || result.older().contains(address)) {
-                ownAddressSilent = false;
-            } else if (result.absent().contains(address)) {
-                ownAddressSilent = true;
+        silent.addAll(result.absent());
+        result.older().forEach(silent::remove);
+        result.statuses().forEach((address, theirs) -> {
+            if (theirs.getKey().equals(own.getKey())) {
+                silent.remove(address);
+            } else {
+                silent.add(address);
             }
+            meet(own, theirs, nowNanos);
         });
-        result.statuses().values().forEach(theirs -> meet(own, theirs, nowNanos));
     }
 
     /// Another process has sent its status, or responded with it.
@@ -129,6 +142,7 @@ final class CloneSearch {
         return !own.getKey().isEmpty()
                 && own.getKey().equals(theirs.getKey())
                 && own.getClusterId().equals(theirs.getClusterId())
+                && AdmissionRules.mayShareHistory(theirs, MetadataRecords.uuid(own.getIncarnation()))
                 && (own.getStartedMs() != theirs.getStartedMs() || own.getStartedNanos() != theirs.getStartedNanos());
     }
 
@@ -138,7 +152,7 @@ final class CloneSearch {
 
     private String text(ControllerStatus stays, ControllerStatus ends) {
         return "Two processes run as " + subject() + ". The one at " + PeerAddress.of(stays.getController())
-                + " was first and stays, the one at " + PeerAddress.of(ends.getController())
+                + " stays, the one at " + PeerAddress.of(ends.getController())
                 + " ends. Do not start a copy of a controller's directory beside the original; to add a node, give it"
                 + " another node.id and a new data directory.";
     }

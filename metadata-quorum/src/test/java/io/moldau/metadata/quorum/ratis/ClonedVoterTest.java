@@ -8,6 +8,8 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,26 @@ class ClonedVoterTest {
                 quorum.write("after");
                 quorum.awaitEverywhere("after");
                 assertThat(quorum.faults.faults()).isEmpty();
+            } finally {
+                clone.quorum.close();
+            }
+        }
+    }
+
+    @Test
+    void aCloneThatStartedWhileTheOriginalWasDownEndsWhenItIsBack(@TempDir Path root) throws Exception {
+        try (var quorum = new OperatedQuorum(root).founded()) {
+            int id = quorum.awaitLeader().id;
+            quorum.backUp(id);
+            quorum.stop(List.of(id));
+            var ended = new FaultHandler.Recording();
+            Member clone = quorum.startClone(id, false, ended);
+            try {
+                quorum.write("meanwhile");
+                quorum.start(List.of(id));
+
+                quorum.await("the clone to end", () -> !ended.faults().isEmpty());
+                assertThat(quorum.faults.faults()).as("faults of the original").isEmpty();
             } finally {
                 clone.quorum.close();
             }
