@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -106,7 +107,7 @@ final class OwnLog {
     LeaderHistory.Batch lastBatchUpTo(long lastIndex) throws IOException {
         AppliedMetadata.Position position = applied.position();
         Uuid activation = position.image().history().lastActivationId();
-        long offset = position.image().offset();
+        long offset = lastAppliedBatch(position.image());
         for (long index = position.index() + 1; index <= lastIndex; index++) {
             LogEntryProto entry = entry(index);
             if (entry != null && entry.hasStateMachineLogEntry()) {
@@ -122,6 +123,20 @@ final class OwnLog {
             }
         }
         return new LeaderHistory.Batch(activation, offset);
+    }
+
+    /// An image from a snapshot has the snapshot's index, which may be that of a change of voters or of term.
+    private long lastAppliedBatch(MetadataImage image) throws IOException {
+        long index = image.offset();
+        for (LogEntryProto entry = entry(index); entry != null; entry = entry(index)) {
+            if (entry.hasStateMachineLogEntry()) {
+                return index;
+            }
+            index--;
+        }
+        // Purged. The last activation wrote a batch here or later, so this never claims more than is true.
+        var activations = image.history().activations();
+        return activations.isEmpty() ? index : activations.getLast().previousOffset() + 1;
     }
 
     /// The incarnation in this log, committed or not; zero if there is none.
