@@ -54,7 +54,8 @@ class MissingDirectoryTest {
             });
         }
 
-        try (Node node = start(first + "," + second)) {
+        // The outdated log is found first.
+        try (Node node = start(second + "," + first)) {
             await(() -> hazards.count(Hazard.STRAY_LOGS) == 1);
             assertThat(node.logDirs().strays().get(second))
                     .singleElement()
@@ -68,7 +69,13 @@ class MissingDirectoryTest {
         NodeServices services = NodeServices.real();
         hazards = services.hazards();
         Node node = Node.start(
-                NodeConfig.fromProperties(Map.of("log.dirs", directories, "listeners", "PLAINTEXT://127.0.0.1:0")),
+                NodeConfig.fromProperties(Map.of(
+                        "log.dirs",
+                        directories,
+                        "metadata.log.dir",
+                        data.resolve("first").toString(),
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0")),
                 services);
         node.awaitReady(Duration.ofSeconds(60));
         return node;

@@ -203,13 +203,26 @@ public final class LogDirs implements AutoCloseable {
                     directory,
                     summary);
             var other = logs.putIfAbsent(partition, log);
-            if (other != null && !keepsLater(other, log)) {
+            if (other != null && !keepsLastUsed(other, log) && !keepsLater(other, log)) {
                 setSecondAside(other, log);
             }
         });
         for (var path : directory.takeLeftToDelete()) {
             doomed.add(new DoomedDirectory(path, directory, LogDirectory.deleteAtMs(path, nowMs)));
         }
+    }
+
+    /// A directory that missed a run of the broker has the outdated log, whatever their order in the settings.
+    private boolean keepsLastUsed(PartitionLog other, PartitionLog log) {
+        long otherEpoch = RunMarks.lastBrokerEpoch(storage, other.logDir());
+        long epoch = RunMarks.lastBrokerEpoch(storage, log.logDir());
+        if (epoch == otherEpoch || !storage.exists(other.directory()) || !storage.exists(log.directory())) {
+            return false;
+        }
+        var current = epoch > otherEpoch ? log : other;
+        logs.put(log.topicPartition(), current);
+        setSecondAside(current, current == log ? other : log);
+        return true;
     }
 
     /// Both may hold acknowledged records, as when a disk was missing for a while, so a person has to look.

@@ -147,7 +147,7 @@ public final class RunMarks {
             if (!directory.isOnline()) {
                 continue;
             }
-            RunMark mark = read(directory.path()).orElse(null);
+            RunMark mark = read(storage, directory.path()).orElse(null);
             if (mark == null) {
                 sameBoot = false;
                 sameFiles = false;
@@ -163,7 +163,12 @@ public final class RunMarks {
                 : new Previous(epoch, sameBoot, sameFiles, count);
     }
 
-    private Optional<RunMark> read(Path directory) {
+    /// The broker epoch of the last process that used this directory, -1 if it is unknown.
+    static long lastBrokerEpoch(LogStorage storage, Path directory) {
+        return read(storage, directory).map(RunMark::brokerEpoch).orElse(-1L);
+    }
+
+    private static Optional<RunMark> read(LogStorage storage, Path directory) {
         Path file = directory.resolve(MARK);
         try {
             return storage.exists(file) ? RunMark.parse(storage.readAll(file)) : Optional.empty();
