@@ -77,6 +77,7 @@ public final class LostSoleReplicas implements MetadataPublisher {
                 + " was in a log directory that this broker no longer has, and has started again empty. If a disk is"
                 + " not mounted or is missing from log.dirs, stop the broker now, and move what it has written to"
                 + " these partitions since out of the log directories before you put the disk back. If the disk is"
-                + " lost, a restart clears this hazard.";
+                + " lost, a broker that was down while these partitions moved here still has their folders: copy them"
+                + " before it starts. Any restart of this broker clears this hazard.";
     }
 }

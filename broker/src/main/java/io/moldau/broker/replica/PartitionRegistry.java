@@ -307,7 +307,8 @@ public final class PartitionRegistry implements AutoCloseable {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
             try {
                 files.accept(partition);
-            } catch (StorageException e) {
+            } catch (StorageException | ApiException e) {
+                // A full disk too. The log is a stray then, which the next start looks at.
                 LOG.error(
                         "Cannot delete the log of topic={} partition={} cause={}",
                         partition.topic(),

@@ -10,8 +10,8 @@ final class RemovedReplicas {
 
     private RemovedReplicas() {}
 
-    /// Only a running leader that has every committed record shows that this log is not the last copy. A replica that
-    /// is merely eligible may be on a disk that never comes back.
+    /// Only a leader that is neither fenced nor just elected uncleanly shows that this log is not the last copy. A
+    /// replica that is merely eligible may be on a disk that never comes back.
     ///
     /// @param partition without the removed replica
     static boolean areRedundant(MetadataImage image, PartitionRegistration partition) {
