@@ -399,7 +399,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has seen two processes with one broker id"
+          summary: "{{ $labels.instance }} has seen two processes with one node id"
           description: "One runs on a copy of the other's directory. Stop the copy, and give a new broker an empty directory and a node.id of its own. `/ready` has the details."
       - alert: MoldauBrokerListenerUnreachable
         expr: "moldau_hazards{kind=\"broker_listener_unreachable\"} > 0"

@@ -1036,7 +1036,7 @@ tests:
               kind: "duplicate_broker"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has seen two processes with one broker id"
+              summary: "a:9644 has seen two processes with one node id"
               description: "One runs on a copy of the other's directory. Stop the copy, and give a new broker an empty directory and a node.id of its own. `/ready` has the details."
   - interval: 30s
     name: MoldauBrokerListenerUnreachable

@@ -30,7 +30,7 @@ public enum Hazard {
     COMMITTED_RECORDS_AT_RISK(false),
     /// The directory that held the only replica of partitions is gone.
     LOST_LOG_DIRECTORY(false),
-    /// Two processes claim one broker id.
+    /// Two processes claim the id of one broker or controller.
     DUPLICATE_BROKER(false),
     /// The controller cannot connect to a broker that sends heartbeats.
     BROKER_LISTENER_UNREACHABLE(false);
