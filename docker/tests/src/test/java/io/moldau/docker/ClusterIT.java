@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.testcontainers.containers.Network;
 import org.testcontainers.junit.jupiter.Testcontainers;
 import org.testcontainers.lifecycle.Startables;
@@ -20,6 +21,7 @@ import org.testcontainers.lifecycle.Startables;
 /// Three containers that are broker and controller each: killed, paused and cut off one after the other, while a
 /// producer of this machine goes on.
 @Testcontainers(disabledWithoutDocker = true)
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class ClusterIT {
 
     private static final int NODES = 3;

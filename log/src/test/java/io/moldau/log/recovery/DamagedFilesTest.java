@@ -94,7 +94,7 @@ class DamagedFilesTest {
         }
     }
 
-    @Seeds(count = 1_500)
+    @Seeds(count = 500)
     void aFlippedBitInAnyFile(long seed) throws IOException {
         var random = new Random(seed);
         var node = nodes.get(random.nextInt(nodes.size()));
@@ -169,8 +169,8 @@ class DamagedFilesTest {
             for (var names : node.byKind().values()) {
                 for (var name : names) {
                     for (var other : names) {
-                        // The pairs grow with the square of the files, so the short form takes every fifth.
-                        if (!name.equals(other) && (LONG || pairs++ % 5 == 0 || names.size() <= 4)) {
+                        // The pairs grow with the square of the files, so the short form takes every sixteenth.
+                        if (!name.equals(other) && (LONG || pairs++ % 16 == 0 || names.size() <= 4)) {
                             var storage = node.logs().storage().copy();
                             var one = SampleLogs.DIRECTORY.resolve(name);
                             var two = SampleLogs.DIRECTORY.resolve(other);

@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka's tools for clusters, against three nodes that are brokers and controllers, through brokers and, where
 /// a tool can do so, through controllers.
 ///
 /// `-Dmoldau.chaos.subject=reference` asks the reference the same.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class ClusterToolsIT {
 
     private static final String TOOLS = "org.apache.kafka.tools.";

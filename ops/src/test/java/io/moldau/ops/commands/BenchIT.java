@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `moldau bench` against a node, and what it says against what the node has.
@@ -62,6 +63,7 @@ class BenchIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void allThreeInATopicOfItsOwn() throws Exception {
         try (var node = NodeProcess.start(folder.resolve("data"));
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {

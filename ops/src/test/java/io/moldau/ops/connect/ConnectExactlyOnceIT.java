@@ -23,12 +23,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A file goes through a topic into another file, by a distributed worker of Kafka Connect with
 /// `exactly.once.source.support`, while a broker is killed, and the worker as well. No line is lost or there twice.
 ///
 /// `-Dmoldau.chaos.subject=reference` runs it against Apache Kafka.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class ConnectExactlyOnceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);

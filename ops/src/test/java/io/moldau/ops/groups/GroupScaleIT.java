@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A crowd of Java consumers, with both protocols: nobody ever reads what another reads, no more partitions move than
-/// must when one comes or goes, and restarts one by one move none. The long form (`-Dmoldau.long=true`) has 200
-/// consumers and 1,000 partitions, and the reference beside Moldau; its figures are written to `target/group-scale.md`.
+/// must when one comes or goes, and restarts one by one move none. The long form (`-Dmoldau.long=true`) has the
+/// restarts, and 200 consumers and 1,000 partitions with the reference beside Moldau; its figures are written to
+/// `target/group-scale.md`.
 class GroupScaleIT {
 
     private static final List<String> SETTINGS = List.of(
@@ -88,7 +89,9 @@ class GroupScaleIT {
             assertThat(figures.faults()).isEmpty();
             assertThat(figures.movedByJoin()).isEqualTo(figures.leastByJoin());
             assertThat(figures.movedByLeave()).isZero();
-            restartOneByOne(node.bootstrap(), protocol);
+            if (Boolean.getBoolean("moldau.long")) {
+                restartOneByOne(node.bootstrap(), protocol);
+            }
         }
     }
 
