@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ class ClonedVoterTest {
     void aCloneOfTheLeaderEndsWithoutStanding(boolean listsItself, @TempDir Path root) throws Exception {
         try (var quorum = new OperatedQuorum(root).founded()) {
             Member leader = quorum.awaitLeader();
-            quorum.backUp(leader.id);
+            backUpRunning(quorum, leader.id);
             var ended = new FaultHandler.Recording();
 
             Member clone = quorum.startClone(leader.id, listsItself, ended);
@@ -49,7 +51,7 @@ class ClonedVoterTest {
     void aCloneThatStartedWhileTheOriginalWasDownEndsWhenItIsBack(@TempDir Path root) throws Exception {
         try (var quorum = new OperatedQuorum(root).founded()) {
             int id = quorum.awaitLeader().id;
-            quorum.backUp(id);
+            backUpRunning(quorum, id);
             quorum.stop(List.of(id));
             var ended = new FaultHandler.Recording();
             Member clone = quorum.startClone(id, false, ended);
@@ -61,6 +63,22 @@ class ClonedVoterTest {
                 assertThat(quorum.faults.faults()).as("faults of the original").isEmpty();
             } finally {
                 clone.quorum.close();
+            }
+        }
+    }
+
+    /// A running voter removes its marks and renames temporary files, so a copy can miss a file that it has listed.
+    private static void backUpRunning(OperatedQuorum quorum, int id) throws Exception {
+        quorum.write("before");
+        quorum.awaitEverywhere("before");
+        for (int attemptsLeft = 5; ; attemptsLeft--) {
+            try {
+                quorum.backUp(id);
+                return;
+            } catch (NoSuchFileException | UncheckedIOException e) {
+                if (attemptsLeft == 0) {
+                    throw e;
+                }
             }
         }
     }
