@@ -156,14 +156,25 @@ class NettyPeerClientTest {
 
     @Test
     void manyRequestsAreAnsweredInTheirOrder() throws Exception {
-        PeerClient client = client(listen(NettyPeerClientTest::echo));
+        // A callback on a future that is already complete, or that this thread waits for, may run on this thread.
+        var registered = new CountDownLatch(1);
+        var called = new CountDownLatch(500);
+        PeerClient client = client(listen((in, out) -> {
+            registered.await();
+            echo(in, out);
+        }));
         List<CompletableFuture<ByteBuffer>> answers = new ArrayList<>();
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             int number = i;
             answers.add(client.call(OWN_KEY, bytes("request " + i), 20_000));
-            answers.getLast().thenRun(() -> order.add(number));
+            var _ = answers.getLast().thenRun(() -> {
+                order.add(number);
+                called.countDown();
+            });
         }
+        registered.countDown();
+        assertThat(called.await(20, TimeUnit.SECONDS)).isTrue();
         for (int i = 0; i < 500; i++) {
             assertThat(text(answers.get(i).get(20, TimeUnit.SECONDS))).isEqualTo("request " + i);
         }
