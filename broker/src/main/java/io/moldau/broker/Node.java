@@ -65,7 +65,7 @@ public final class Node implements AutoCloseable {
     private Node(NodeConfig config, NodeServices services) {
         this.config = config;
         this.services = services;
-        this.settings = new BrokerSettings(config, Runtime.getRuntime().maxMemory());
+        this.settings = new BrokerSettings(config, services.memory().heapBytes());
         this.access = closings.opened("audit trail", new AccessControl(config, services));
     }
 

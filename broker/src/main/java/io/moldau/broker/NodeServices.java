@@ -4,12 +4,14 @@ import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.coordinator.group.GroupEvents;
 import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
 import io.moldau.broker.coordinator.transaction.TransactionMetrics;
+import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.replica.ReplicaMetrics;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.sasl.LoginMetrics;
 import io.moldau.broker.telemetry.ClientMetricsReceiver;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// @param random must bear being used by several threads
 /// @param observers told of new metadata after everybody else
 /// @param hazards where the node's parts report what an operator must know; one for each node
+/// @param memory the shares of what clients can grow; one for each node
 public record NodeServices(
         Time time,
         RandomGenerator random,
@@ -37,7 +40,8 @@ public record NodeServices(
         List<MetadataPublisher> observers,
         LogLevels logLevels,
         FaultHandler faults,
-        Hazards hazards) {
+        Hazards hazards,
+        MemoryBudget memory) {
 
     /// Those who count, each in its part of the node.
     ///
@@ -74,6 +78,28 @@ public record NodeServices(
         observers = List.copyOf(observers);
     }
 
+    /// With the memory that this process may use.
+    public NodeServices(
+            Time time,
+            RandomGenerator random,
+            LogStorage storage,
+            Meters meters,
+            List<MetadataPublisher> observers,
+            LogLevels logLevels,
+            FaultHandler faults,
+            Hazards hazards) {
+        this(
+                time,
+                random,
+                storage,
+                meters,
+                observers,
+                logLevels,
+                faults,
+                hazards,
+                new MemoryBudget(Runtime.getRuntime().maxMemory(), EventLoops.maxDirectMemory()));
+    }
+
     /// With hazards of its own, which are written to the log.
     public NodeServices(
             Time time,
@@ -100,25 +126,29 @@ public record NodeServices(
 
     /// With others who count and look.
     public NodeServices withMeters(Meters others, List<MetadataPublisher> metadataObservers) {
-        return new NodeServices(time, random, storage, others, metadataObservers, logLevels, faults, hazards);
+        return new NodeServices(time, random, storage, others, metadataObservers, logLevels, faults, hazards, memory);
     }
 
     /// With levels that can be changed while the node runs.
     public NodeServices withLogLevels(LogLevels levels) {
-        return new NodeServices(time, random, storage, meters, observers, levels, faults, hazards);
+        return new NodeServices(time, random, storage, meters, observers, levels, faults, hazards, memory);
     }
 
     /// With another clock.
     public NodeServices withTime(Time other) {
-        return new NodeServices(other, random, storage, meters, observers, logLevels, faults, hazards);
+        return new NodeServices(other, random, storage, meters, observers, logLevels, faults, hazards, memory);
     }
 
     public NodeServices withStorage(LogStorage other) {
-        return new NodeServices(time, random, other, meters, observers, logLevels, faults, hazards);
+        return new NodeServices(time, random, other, meters, observers, logLevels, faults, hazards, memory);
     }
 
     public NodeServices withFaults(FaultHandler handler) {
-        return new NodeServices(time, random, storage, meters, observers, logLevels, handler, hazards);
+        return new NodeServices(time, random, storage, meters, observers, logLevels, handler, hazards, memory);
+    }
+
+    public NodeServices withMemory(MemoryBudget other) {
+        return new NodeServices(time, random, storage, meters, observers, logLevels, faults, hazards, other);
     }
 
     private static void log(Hazards.Raised hazard, boolean active) {

@@ -63,6 +63,11 @@ public final class EventLoops implements AutoCloseable {
                 new PooledByteBufAllocator(true, 1, count, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE, NORMAL_CACHE, true, 0);
     }
 
+    /// The most direct memory that this process may allocate.
+    public static long maxDirectMemory() {
+        return PlatformDependent.maxDirectMemory();
+    }
+
     /// Direct memory in as many arenas as there are loops.
     public ByteBufAllocator allocator() {
         return allocator;

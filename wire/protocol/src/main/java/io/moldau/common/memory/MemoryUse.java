@@ -1,0 +1,49 @@
+package io.moldau.common.memory;
+
+import java.util.Locale;
+
+/// What clients can make a node hold in memory, and the percentage that is set aside for it.
+public enum MemoryUse {
+    PRODUCER_STATES(Area.HEAP, 12),
+    PARTITIONS(Area.STATE, 3),
+    /// Groups of every protocol with their members, and the stored state of share groups.
+    GROUPS(Area.STATE, 3),
+    OFFSETS(Area.STATE, 3),
+    TRANSACTIONS(Area.STATE, 3),
+    CONNECTIONS(Area.STATE, 2),
+    /// Fetch sessions and share sessions.
+    SESSIONS(Area.HEAP, 4),
+    /// The objects that open requests were decoded to, and those of their responses.
+    DECODED_REQUESTS(Area.HEAP, 12),
+    /// The same for the requests of other nodes.
+    DECODED_NODE_REQUESTS(Area.HEAP, 2),
+    DECOMPRESSION(Area.HEAP, 6),
+    TIME_LOOKUPS(Area.HEAP, 2),
+    /// Frames of clients, from their first byte until they are handled.
+    REQUESTS(Area.DIRECT, 25),
+    /// Frames of other nodes, which must get through while clients wait.
+    NODE_REQUESTS(Area.DIRECT, 6),
+    /// Encoded responses that their clients have not read yet.
+    RESPONSES(Area.DIRECT, 25);
+
+    /// What a percentage is a part of.
+    enum Area {
+        HEAP,
+        /// The heap as well. Such state cannot be evicted, so it may also draw on a common pool.
+        STATE,
+        DIRECT
+    }
+
+    final Area area;
+    final int percent;
+
+    MemoryUse(Area area, int percent) {
+        this.area = area;
+        this.percent = percent;
+    }
+
+    /// The name in metrics and messages.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
