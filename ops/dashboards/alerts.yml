@@ -409,3 +409,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot connect to a living broker"
           description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
+      - alert: MoldauUnreadableSetting
+        expr: "moldau_hazards{kind=\"unreadable_setting\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} ignores a stored setting that it cannot read"
+          description: "Set a valid value or delete the setting. `/ready` has the details."

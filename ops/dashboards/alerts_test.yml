@@ -1059,3 +1059,24 @@ tests:
             exp_annotations:
               summary: "a:9644 cannot connect to a living broker"
               description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
+  - interval: 30s
+    name: MoldauUnreadableSetting
+    input_series:
+      - series: "moldau_hazards{kind=\"unreadable_setting\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"unreadable_setting\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauUnreadableSetting
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauUnreadableSetting
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "unreadable_setting"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 ignores a stored setting that it cannot read"
+              description: "Set a valid value or delete the setting. `/ready` has the details."

@@ -86,6 +86,10 @@ final class BrokerSettings {
 
     private static final int MEBIBYTE = 1 << 20;
     private static final int SALT_BYTES = 25;
+    private static final int MAX_CLEANER_THREADS = 64;
+
+    /// Without a pause an idle cleaner thread would occupy a core.
+    private static final long MIN_CLEANER_BACKOFF_MS = 10;
 
     private final NodeConfig config;
     private final long heapBytes;
@@ -185,17 +189,21 @@ final class BrokerSettings {
 
     /// What the cleaner goes by, out of the metadata as it is now.
     CleanerThreads.Settings cleaner(ConfigResolver resolver, ConfigurationsImage configs) {
-        int threads = resolver.ofBroker(LogKeys.LOG_CLEANER_THREADS, configs);
+        // Each thread takes at least a mebibyte for keys, of an eighth of the heap.
+        int threads = Math.min(
+                resolver.ofBroker(LogKeys.LOG_CLEANER_THREADS, configs),
+                Math.clamp(heapBytes / 8 / MEBIBYTE, 1, MAX_CLEANER_THREADS));
+        int buffers = (int) Math.min(resolver.ofBroker(LogKeys.LOG_CLEANER_IO_BUFFER_SIZE, configs), heapBytes / 32);
         int share = Math.max(threads, 1);
         long keys = Math.min(resolver.ofBroker(LogKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE, configs), heapBytes / 8);
         return new CleanerThreads.Settings(
                 threads,
-                resolver.ofBroker(LogKeys.LOG_CLEANER_BACKOFF_MS, configs),
+                Math.max(resolver.ofBroker(LogKeys.LOG_CLEANER_BACKOFF_MS, configs), MIN_CLEANER_BACKOFF_MS),
                 resolver.ofBroker(LogKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND, configs),
                 new CleanerConfig(
                         Math.max(keys / share, MEBIBYTE),
                         resolver.ofBroker(LogKeys.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR, configs),
-                        resolver.ofBroker(LogKeys.LOG_CLEANER_IO_BUFFER_SIZE, configs) / share));
+                        buffers / share));
     }
 
     ControllerSettings controller() {

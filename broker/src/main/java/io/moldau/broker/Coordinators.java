@@ -5,7 +5,6 @@ import io.moldau.broker.api.group.ShareGroupApis;
 import io.moldau.broker.api.transaction.TransactionApis;
 import io.moldau.broker.api.transaction.WriteTxnMarkersHandler;
 import io.moldau.broker.config.GroupKeys;
-import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.TransactionKeys;
@@ -172,7 +171,7 @@ final class Coordinators {
                         services.faults(),
                         services.meters().coordinators(),
                         Compression.forId(config.get(GroupKeys.OFFSETS_TOPIC_COMPRESSION_CODEC)),
-                        config.get(LogKeys.MESSAGE_MAX_BYTES),
+                        new CoordinatorBatchLimit(OffsetsTopic.NAME, base.resolver(), base.cache()::image),
                         config.get(GroupKeys.OFFSETS_LOAD_BUFFER_SIZE),
                         config.get(GroupKeys.OFFSETS_COMMIT_TIMEOUT_MS)));
         base.closings().add("group coordinator", runtime::close);
@@ -195,7 +194,7 @@ final class Coordinators {
                 services.faults(),
                 services.meters().coordinators(),
                 Compression.NONE,
-                config.get(LogKeys.MESSAGE_MAX_BYTES),
+                new CoordinatorBatchLimit(TransactionsTopic.NAME, base.resolver(), base.cache()::image),
                 config.get(TransactionKeys.TRANSACTION_STATE_LOG_LOAD_BUFFER_SIZE),
                 TRANSACTION_WRITE_TIMEOUT_MS);
         return new TransactionCoordinator(

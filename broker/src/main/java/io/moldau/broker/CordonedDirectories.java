@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.CordonedLogDirs;
 import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.common.Uuid;
@@ -56,7 +57,7 @@ final class CordonedDirectories implements MetadataPublisher {
         }
         Set<Path> paths = new LinkedHashSet<>();
         for (String directory : setting) {
-            Path path = Path.of(directory).toAbsolutePath().normalize();
+            Path path = CordonedLogDirs.path(directory);
             if (directoryIds.containsKey(path)) {
                 paths.add(path);
             } else {

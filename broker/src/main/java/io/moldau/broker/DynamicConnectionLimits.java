@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.AddressLimits;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.config.StoredSettings;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.ConfigResource;
@@ -44,14 +45,19 @@ final class DynamicConnectionLimits implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         Map<String, String> now = new HashMap<>();
         if (config.isBroker()) {
-            now.putAll(newImage.configs().overrides(ConfigResource.brokerDefault()));
+            now.putAll(limits(newImage, ConfigResource.brokerDefault()));
         }
-        now.putAll(newImage.configs().overrides(ConfigResource.broker(config.nodeId())));
-        now.keySet().removeIf(name -> !name.contains("max.connection"));
+        now.putAll(limits(newImage, ConfigResource.broker(config.nodeId())));
         if (!now.equals(overrides)) {
             overrides = now;
             lookups.execute(this::applyNewest);
         }
+    }
+
+    private static Map<String, String> limits(MetadataImage image, ConfigResource resource) {
+        Map<String, String> limits = new HashMap<>(image.configs().overrides(resource));
+        limits.keySet().removeIf(name -> !name.contains("max.connection"));
+        return StoredSettings.readable(resource.type(), limits);
     }
 
     private synchronized void applyNewest() {

@@ -5,7 +5,6 @@ import io.moldau.broker.config.GroupConfigKeys;
 import io.moldau.broker.config.GroupKeys;
 import io.moldau.broker.config.TopicConfigKeys;
 import io.moldau.broker.share.DeadLetterSettings;
-import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.MetadataImage;
 import java.util.function.Supplier;
@@ -39,9 +38,7 @@ record DynamicDeadLetterSettings(ConfigResolver resolver, Supplier<MetadataImage
 
     @Override
     public boolean accepts(String topic) {
-        String own =
-                configs().overrides(ConfigResource.topic(topic)).get(TopicConfigKeys.DEAD_LETTER_GROUP_ENABLE.name());
-        return own != null && TopicConfigKeys.DEAD_LETTER_GROUP_ENABLE.parse(own);
+        return resolver.ofTopic(TopicConfigKeys.DEAD_LETTER_GROUP_ENABLE, topic, configs());
     }
 
     @Override

@@ -65,6 +65,7 @@ final class MetadataFollowing {
     /// @param publishers of this node's parts, told in this order; those who only watch come behind them
     void start(DataDirectories directories, ThreadEventLoop loop, List<MetadataPublisher> publishers) {
         List<MetadataPublisher> all = new ArrayList<>(access.publishers());
+        all.add(new UnreadableSettings(services.hazards()));
         all.addAll(publishers);
         all.addAll(services.observers());
         MetadataLoader loader = new MetadataLoader(loop, services.time(), services.faults(), all);

@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.SaslLogins.PeerCredentials;
+import io.moldau.broker.config.StoredSettings;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NettyPeers;
@@ -49,7 +50,8 @@ final class NodePeers {
                 ? threads.logins()
                 : background;
         this.tls = tls;
-        this.overrides = () -> cache.image().configs().overrides(ConfigResource.broker(config.nodeId()));
+        this.overrides = () -> StoredSettings.readable(
+                ConfigResource.Type.BROKER, cache.image().configs().overrides(ConfigResource.broker(config.nodeId())));
         this.controllers =
                 peers(tls.of(config.controllerListener()), config.logins().atControllers());
         this.brokers = peers(tls.ofBrokers(config), config.logins().atBrokers());

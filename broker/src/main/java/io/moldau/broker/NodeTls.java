@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.config.StoredSettings;
 import io.moldau.broker.net.PeerTls;
 import io.moldau.broker.net.TlsContexts;
 import io.moldau.broker.tls.ListenerCertificates;
@@ -139,8 +140,10 @@ final class NodeTls implements MetadataPublisher, AutoCloseable {
         Map<String, String> now = newImage.configs().overrides(ConfigResource.broker(nodeId));
         if (!now.equals(overrides)) {
             overrides = now;
-            watch.execute(guarded(
-                    () -> listeners.values().forEach(it -> it.certificates().change(now))));
+            watch.execute(guarded(() -> listeners
+                    .values()
+                    .forEach(
+                            it -> it.certificates().change(StoredSettings.readable(ConfigResource.Type.BROKER, now)))));
         }
     }
 

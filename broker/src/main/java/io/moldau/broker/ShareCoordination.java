@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.group.ShareStateHandler;
-import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.ShareCoordinatorKeys;
@@ -85,7 +84,7 @@ final class ShareCoordination {
                         services.faults(),
                         services.meters().coordinators(),
                         Compression.forId(config.get(ShareCoordinatorKeys.STATE_TOPIC_COMPRESSION_CODEC)),
-                        config.get(LogKeys.MESSAGE_MAX_BYTES),
+                        new CoordinatorBatchLimit(ShareStateTopic.NAME, base.resolver(), base.cache()::image),
                         config.get(ShareCoordinatorKeys.LOAD_BUFFER_SIZE),
                         config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS)),
                 base.cache()::image,

@@ -59,7 +59,7 @@ public final class ClientMetricsConfigKeys {
                         + SELECTORS.stream().sorted().toList() + " with = and a regular expression";
             }
             try {
-                Pattern.compile(pair.substring(equals + 1).strip());
+                ClientPatterns.compile(pair.substring(equals + 1).strip());
             } catch (PatternSyntaxException e) {
                 return "'" + pair + "' has no valid regular expression of RE2: " + e.getDescription();
             }
@@ -75,7 +75,7 @@ public final class ClientMetricsConfigKeys {
             int equals = pair.indexOf('=');
             expressions.put(
                     pair.substring(0, equals).strip(),
-                    Pattern.compile(pair.substring(equals + 1).strip()));
+                    ClientPatterns.compile(pair.substring(equals + 1).strip()));
         }
         return expressions;
     }

@@ -6,6 +6,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.metadata.controller.TopicConfigDescriber;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
+import io.moldau.wire.protocol.WireFormat;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.TimestampType;
 import java.util.ArrayList;
@@ -14,11 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What settings are in effect, from all the places that may hold them: a topic's or group's overrides, those of this
-/// broker, those of all brokers, the node's file, the default. Immutable and without state of its own.
+/// broker, those of all brokers, the node's file, the default. Unreadable overrides are skipped
+/// ([StoredSettings]). Immutable and without state of its own.
 public final class ConfigResolver implements TopicConfigDescriber {
 
     private final NodeConfig node;
@@ -133,7 +134,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
                 continue;
             }
             List<Synonym> synonyms = new ArrayList<>();
-            add(synonyms, key, key.name(), overrides.get(key.name()), ConfigSource.DYNAMIC_GROUP_CONFIG);
+            add(synonyms, key, key.name(), stored(key, overrides), ConfigSource.DYNAMIC_GROUP_CONFIG);
             for (String name : key.synonyms()) {
                 synonyms.addAll(brokerSynonyms(brokerKey(name), dynamic));
             }
@@ -152,7 +153,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
         for (KnownKey known : ClientMetricsConfigKeys.ALL) {
             ConfigKey<?> key = known.key();
             List<Synonym> synonyms = new ArrayList<>();
-            add(synonyms, key, key.name(), overrides.get(key.name()), ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
+            add(synonyms, key, key.name(), stored(key, overrides), ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
             described.add(describe(key, synonyms, false));
         }
         return described;
@@ -214,8 +215,12 @@ public final class ConfigResolver implements TopicConfigDescriber {
     /// Which replicas of a topic are throttled, by either of the two keys for that: `*`, or pairs
     /// of partition and broker.
     public List<String> throttledReplicas(String topic, ConfigKey<List<String>> key, ConfigurationsImage configs) {
-        @Nullable String own = configs.overrides(ConfigResource.topic(topic)).get(key.name());
-        return own == null ? List.of() : key.parse(own);
+        return ofTopic(key, topic, configs);
+    }
+
+    /// A topic's setting in effect.
+    public <T> T ofTopic(ConfigKey<T> key, String topic, ConfigurationsImage configs) {
+        return new TopicReader(configs.overrides(ConfigResource.topic(topic)), dynamic(configs)).get(key);
     }
 
     /// A setting of this broker in effect, of those that can be set while it runs.
@@ -225,17 +230,21 @@ public final class ConfigResolver implements TopicConfigDescriber {
     }
 
     private @Nullable String setForBroker(String name, Dynamic dynamic) {
-        String value = dynamic.ofBroker().get(name);
-        value = value != null ? value : dynamic.ofAll().get(name);
+        ConfigKey<?> key = brokerKey(name);
+        String value = stored(key, dynamic.ofBroker());
+        value = value != null ? value : stored(key, dynamic.ofAll());
         return value != null ? value : node.texts().get(name);
+    }
+
+    private static @Nullable String stored(ConfigKey<?> key, Map<String, String> overrides) {
+        return StoredSettings.inEffect(key, overrides.get(key.name()));
     }
 
     /// A group's setting in effect: its own as far as brokers allow it by now, else the one of the brokers (KIP-848).
     ///
     /// @param key of [GroupConfigKeys], with a key of brokers that stands in for it
     public <T> T ofGroup(ConfigKey<T> key, String group, ConfigurationsImage configs) {
-        String own = configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group))
-                .get(key.name());
+        String own = stored(key, configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group)));
         if (own != null) {
             T value = key.parse(own);
             return value instanceof Number number
@@ -250,8 +259,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
     ///
     /// @param key of [GroupConfigKeys], without one of brokers that stands in for it
     public <T> T ofGroupAlone(ConfigKey<T> key, String group, ConfigurationsImage configs) {
-        String own = configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group))
-                .get(key.name());
+        String own = stored(key, configs.overrides(new ConfigResource(ConfigResource.Type.GROUP, group)));
         return Objects.requireNonNull(own == null ? key.defaultValue() : key.parse(own), key.name());
     }
 
@@ -278,14 +286,14 @@ public final class ConfigResolver implements TopicConfigDescriber {
         }
 
         <T> @Nullable T find(ConfigKey<T> key) {
-            String own = overrides.get(key.name());
+            String own = stored(key, overrides);
             if (own != null) {
                 return key.parse(own);
             }
             for (String name : key.synonyms()) {
                 String value = setForBroker(name, dynamic);
                 if (value != null) {
-                    return key.parse(inUnitOf(key, name, value));
+                    return key.parse(StoredSettings.inUnitOf(key, name, value));
                 }
             }
             return key.defaultValue();
@@ -294,7 +302,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
 
     private List<Synonym> topicSynonyms(ConfigKey<?> key, Map<String, String> overrides, Dynamic dynamic) {
         List<Synonym> synonyms = new ArrayList<>();
-        add(synonyms, key, key.name(), overrides.get(key.name()), ConfigSource.DYNAMIC_TOPIC_CONFIG);
+        add(synonyms, key, key.name(), stored(key, overrides), ConfigSource.DYNAMIC_TOPIC_CONFIG);
         for (int i = 0; i < key.synonyms().size(); i++) {
             String name = key.synonyms().get(i);
             ConfigKey<?> broker = brokerKey(name);
@@ -318,8 +326,8 @@ public final class ConfigResolver implements TopicConfigDescriber {
 
     private void addSet(List<Synonym> synonyms, ConfigKey<?> key, Dynamic dynamic) {
         String name = key.name();
-        add(synonyms, key, name, dynamic.ofBroker().get(name), ConfigSource.DYNAMIC_BROKER_CONFIG);
-        add(synonyms, key, name, dynamic.ofAll().get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+        add(synonyms, key, name, stored(key, dynamic.ofBroker()), ConfigSource.DYNAMIC_BROKER_CONFIG);
+        add(synonyms, key, name, stored(key, dynamic.ofAll()), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
         add(synonyms, key, name, fromFile(name), ConfigSource.STATIC_BROKER_CONFIG);
     }
 
@@ -345,13 +353,14 @@ public final class ConfigResolver implements TopicConfigDescriber {
         Synonym first = synonyms.getFirst();
         String value = first.value();
         if (value != null) {
-            value = inUnitOf(key, first.name(), value);
+            value = StoredSettings.inUnitOf(key, first.name(), value);
         }
         return new DescribedConfig(key, value, first.source(), readOnly, List.copyOf(synonyms));
     }
 
+    /// An older release may have stored a list that is longer than a string of the protocol.
     private static @Nullable String shown(ConfigKey<?> key, @Nullable String value) {
-        return key.isSensitive() ? null : value;
+        return key.isSensitive() || value == null ? null : WireFormat.abbreviate(value);
     }
 
     private static ConfigKey<?> brokerKey(String name) {
@@ -371,20 +380,5 @@ public final class ConfigResolver implements TopicConfigDescriber {
             case "log.flush.interval.ms" -> List.of("log.flush.scheduler.interval.ms");
             default -> List.of();
         };
-    }
-
-    /// Turns hours and minutes of a stand-in into the milliseconds of the key it stands in for.
-    private static String inUnitOf(ConfigKey<?> key, String from, String value) {
-        if (from.equals(key.name()) || !key.name().endsWith("ms")) {
-            return value;
-        }
-        TimeUnit unit = from.endsWith(".hours")
-                ? TimeUnit.HOURS
-                : from.endsWith(".minutes") ? TimeUnit.MINUTES : TimeUnit.MILLISECONDS;
-        if (unit == TimeUnit.MILLISECONDS) {
-            return value;
-        }
-        long amount = Long.parseLong(value.strip());
-        return Long.toString(amount < 0 ? amount : unit.toMillis(amount));
     }
 }

@@ -32,7 +32,8 @@ public final class CordonedLogDirs {
         return "";
     }
 
-    private static Path path(String text) {
+    /// The absolute path of an entry; the empty path if the entry is no valid one.
+    public static Path path(String text) {
         try {
             return Path.of(text).toAbsolutePath().normalize();
         } catch (InvalidPathException e) {

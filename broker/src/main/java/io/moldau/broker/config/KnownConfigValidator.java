@@ -43,6 +43,11 @@ public final class KnownConfigValidator implements ConfigValidator {
     }
 
     @Override
+    public boolean isReadable(ConfigResource.Type type, String key, String value) {
+        return StoredSettings.problem(type, key, value) == null;
+    }
+
+    @Override
     public boolean isList(ConfigResource.Type type, String key) {
         ConfigKey<?> known = key(type, key);
         return known != null && known.type().kind() == ConfigType.Kind.LIST;
@@ -73,7 +78,7 @@ public final class KnownConfigValidator implements ConfigValidator {
         return type != ConfigResource.Type.BROKER_LOGGER && (known == null || known.isSensitive());
     }
 
-    private static @Nullable ConfigKey<?> key(ConfigResource.Type type, String name) {
+    static @Nullable ConfigKey<?> key(ConfigResource.Type type, String name) {
         return switch (type) {
             case TOPIC -> TopicConfigKeys.SCHEMA.key(name);
             case BROKER -> {
@@ -276,10 +281,7 @@ public final class KnownConfigValidator implements ConfigValidator {
             ConfigKey<T> key, Standing standing, String text, Errors errorCode) {
         T value;
         try {
-            value = key.parse(text);
-            if (key.equals(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
-                AddressLimits.parse(text);
-            }
+            value = StoredSettings.read(key, text);
         } catch (ConfigException e) {
             return new ApiError(errorCode, e.getMessage());
         }

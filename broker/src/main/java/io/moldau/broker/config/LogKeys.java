@@ -208,12 +208,12 @@ public final class LogKeys {
     public static final ConfigKey<Integer> LOG_CLEANER_THREADS = ConfigKey.of(
                     "log.cleaner.threads", ConfigType.intAtLeast(0))
             .defaultTo(1)
-            .describedAs("Number of threads that compact logs.");
+            .describedAs("Number of threads that compact logs; at most 64 run, and one for each 8 MiB of heap.");
 
     public static final ConfigKey<Long> LOG_CLEANER_BACKOFF_MS = ConfigKey.of(
                     "log.cleaner.backoff.ms", ConfigType.longAtLeast(0L))
             .defaultTo(15_000L)
-            .describedAs("Pause of a cleaner that found nothing to do.");
+            .describedAs("Pause of a cleaner that found nothing to do; never shorter than 10 ms.");
 
     public static final ConfigKey<Long> LOG_CLEANER_DEDUPE_BUFFER_SIZE = ConfigKey.of(
                     "log.cleaner.dedupe.buffer.size", ConfigType.anyLong())
@@ -224,7 +224,7 @@ public final class LogKeys {
     public static final ConfigKey<Integer> LOG_CLEANER_IO_BUFFER_SIZE = ConfigKey.of(
                     "log.cleaner.io.buffer.size", ConfigType.intAtLeast(0))
             .defaultTo(524_288)
-            .describedAs("Memory of all cleaners together for reading and writing.");
+            .describedAs("Memory of all cleaners together for reading and writing; never more than 1/32 of the heap.");
 
     public static final ConfigKey<Double> LOG_CLEANER_IO_BUFFER_LOAD_FACTOR = ConfigKey.of(
                     "log.cleaner.io.buffer.load.factor", ConfigType.anyDouble())

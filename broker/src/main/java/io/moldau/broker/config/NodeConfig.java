@@ -6,6 +6,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigValues;
+import io.moldau.metadata.image.ConfigResource;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -677,7 +678,21 @@ public final class NodeConfig {
                 () -> notZero(LogKeys.LOG_RETENTION_MS),
                 () -> notZero(LogKeys.LOG_RETENTION_MINUTES),
                 () -> notZero(LogKeys.LOG_RETENTION_HOURS),
+                this::checkSynonyms,
                 () -> AnonymousListeners.check(this));
+    }
+
+    /// A broker key must also be valid as the topic or group key that takes its value from it.
+    private void checkSynonyms() {
+        values.texts().forEach((name, text) -> {
+            // Retention has a stricter check of its own.
+            String problem = name.startsWith("log.retention.")
+                    ? null
+                    : StoredSettings.problem(ConfigResource.Type.BROKER, name, text);
+            if (problem != null) {
+                throw new ConfigException(problem);
+            }
+        });
     }
 
     /// Before there is metadata there are no ACLs, and without an elected controller there is no metadata.

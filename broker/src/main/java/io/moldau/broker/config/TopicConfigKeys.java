@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.replica.ThrottledReplicas;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
 import io.moldau.common.config.ConfigType;
@@ -301,8 +302,9 @@ public final class TopicConfigKeys {
 
     /// KIP-73: `*`, or pairs of partition and broker.
     static String throttledReplicas(List<String> value) {
-        boolean fine = value.equals(List.of("*")) || value.stream().allMatch(pair -> pair.matches("[0-9]+:[0-9]+"));
-        return fine ? "" : "it must be * or a list of [partition]:[broker]";
+        return ThrottledReplicas.isValid(value)
+                ? ""
+                : "it must be * or a list of [partition]:[broker], each from 0 to " + Integer.MAX_VALUE;
     }
 
     private TopicConfigKeys() {}

@@ -13,6 +13,7 @@ import io.moldau.common.Errors;
 import io.moldau.wire.netty.ByteBufReadable;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.WireFormat;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -184,8 +185,8 @@ final class RequestDispatcher {
             return lastClientId;
         }
         byte[] bytes = body.readBytes(length);
+        lastClientId = WireFormat.checkEncodable(new String(bytes, StandardCharsets.UTF_8), "clientId");
         lastClientIdBytes = bytes;
-        lastClientId = new String(bytes, StandardCharsets.UTF_8);
         return lastClientId;
     }
 

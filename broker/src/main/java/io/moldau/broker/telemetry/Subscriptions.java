@@ -2,6 +2,7 @@ package io.moldau.broker.telemetry;
 
 import com.google.re2j.Pattern;
 import io.moldau.broker.config.ClientMetricsConfigKeys;
+import io.moldau.broker.config.StoredSettings;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ConfigurationsImage;
@@ -42,7 +43,17 @@ final class Subscriptions {
         return now.equals(texts)
                 ? this
                 : new Subscriptions(
-                        now, now.values().stream().map(Subscriptions::read).toList());
+                        now,
+                        now.values().stream()
+                                .filter(Subscriptions::hasReadableMatch)
+                                .map(set -> read(StoredSettings.readable(ConfigResource.Type.CLIENT_METRICS, set)))
+                                .toList());
+    }
+
+    /// The default of `match` selects every client, so a subscription whose own cannot be read is left out.
+    private static boolean hasReadableMatch(Map<String, String> set) {
+        String name = ClientMetricsConfigKeys.MATCH.name();
+        return StoredSettings.problem(ConfigResource.Type.CLIENT_METRICS, name, set.getOrDefault(name, "")) == null;
     }
 
     private static Subscription read(Map<String, String> set) {

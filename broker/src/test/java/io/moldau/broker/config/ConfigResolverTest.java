@@ -176,4 +176,42 @@ class ConfigResolverTest {
         assertThat(resolver(Map.of()).describeTopic("other", configs))
                 .noneMatch(config -> config.key().name().equals(key));
     }
+
+    @Test
+    void anUnreadableOverrideGivesWayToTheNextSource() {
+        var resolver = resolver(Map.of("log.roll.hours", "2"));
+        var configs = image(Map.of(
+                ConfigResource.topic("t"),
+                Map.of("leader.replication.throttled.replicas", "99999999999:1", "flush.messages", "x"),
+                ConfigResource.broker(1),
+                Map.of("log.roll.jitter.ms", "-1", "log.cleaner.threads", "many"),
+                ConfigResource.brokerDefault(),
+                Map.of("log.roll.ms", "0", "log.roll.jitter.ms", "5"),
+                new ConfigResource(ConfigResource.Type.GROUP, "g"),
+                Map.of("share.delivery.count.limit", "")));
+
+        var log = resolver.logConfig("t", configs);
+        assertThat(log.segmentMs()).isEqualTo(7_200_000);
+        assertThat(log.segmentJitterMs()).isEqualTo(5);
+        assertThat(log.flushMessages()).isEqualTo(Long.MAX_VALUE);
+        assertThat(find(resolver.describeTopic("t", configs), "segment.ms").value())
+                .isEqualTo("7200000");
+        assertThat(resolver.throttledReplicas("t", TopicConfigKeys.LEADER_REPLICATION_THROTTLED_REPLICAS, configs))
+                .isEmpty();
+        assertThat(resolver.ofBroker(LogKeys.LOG_CLEANER_THREADS, configs)).isEqualTo(1);
+        assertThat(resolver.ofGroup(GroupConfigKeys.SHARE_DELIVERY_COUNT_LIMIT, "g", configs))
+                .isEqualTo(5);
+    }
+
+    @Test
+    void anUnreadableRetentionOrPolicyDeletesNothing() {
+        var configs = image(Map.of(
+                ConfigResource.topic("t"), Map.of("cleanup.policy", "archive"),
+                ConfigResource.brokerDefault(), Map.of("log.retention.ms", "-2")));
+
+        var log = resolver(Map.of()).logConfig("t", configs);
+        assertThat(log.retentionMs()).isEqualTo(-1);
+        assertThat(log.delete()).isFalse();
+        assertThat(log.compact()).isFalse();
+    }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
@@ -109,5 +110,31 @@ class KnownConfigValidatorTest {
         String key = "sasl.kerberos.min.time.before.relogin";
         assertFine(ConfigResource.broker(1), key, "58000");
         assertRefused(ConfigResource.broker(1), "listener.name.a." + key, "58000", Errors.INVALID_REQUEST, "restart");
+    }
+
+    @Test
+    void valuesThatBrokersCannotReadAreRefused() {
+        var topic = ConfigResource.topic("t");
+        for (String side : new String[] {"leader", "follower"}) {
+            String key = side + ".replication.throttled.replicas";
+            assertRefused(topic, key, "99999999999:1", Errors.INVALID_CONFIG, "from 0 to 2147483647");
+            assertRefused(topic, key, "0:2147483648", Errors.INVALID_CONFIG, "from 0 to 2147483647");
+            assertFine(topic, key, "2147483647:1");
+        }
+        assertRefused(topic, "min.cleanable.dirty.ratio", "NaN", Errors.INVALID_CONFIG, "must be a number");
+        for (var brokers : new ConfigResource[] {ConfigResource.brokerDefault(), ConfigResource.broker(1)}) {
+            assertRefused(brokers, "log.roll.ms", "0", Errors.INVALID_REQUEST, "log.roll.ms: it must be at least 1");
+            assertRefused(brokers, "log.roll.jitter.ms", "-1", Errors.INVALID_REQUEST, "at least 0");
+            assertRefused(brokers, "log.flush.interval.ms", "-1", Errors.INVALID_REQUEST, "at least 0");
+            assertRefused(brokers, "log.retention.ms", "-2", Errors.INVALID_REQUEST, "at least -1");
+        }
+    }
+
+    @Test
+    void aNodesFileIsHeldToTheSameRule() {
+        assertThatThrownBy(() -> NodeConfig.fromProperties(Map.of("log.roll.ms", "0")))
+                .hasMessageContaining("log.roll.ms: it must be at least 1");
+        assertThatThrownBy(() -> NodeConfig.fromProperties(Map.of("log.flush.scheduler.interval.ms", "-1")))
+                .hasMessageContaining("log.flush.scheduler.interval.ms: it must be at least 0");
     }
 }

@@ -13,6 +13,12 @@ public interface ConfigValidator {
     /// @return what is wrong, if anything: mostly INVALID_CONFIG with a message that names key, value and remedy
     Optional<ApiError> validate(ConfigResource resource, Map<String, String> overrides);
 
+    /// Whether brokers can read a value that is already stored. They ignore one that they cannot read, so it does not
+    /// block other changes of its resource.
+    default boolean isReadable(ConfigResource.Type type, String key, String value) {
+        return true;
+    }
+
     /// Whether the key takes a list, so that elements can be appended and subtracted.
     default boolean isList(ConfigResource.Type type, String key) {
         return false;

@@ -645,7 +645,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             return future;
         }
         var pending = new Pending<>(name, time.nanoseconds(), context.deadlineNanos(), operation, whenApplied, future);
-        if (!context.clientAddress().isEmpty() && metrics.hearsChanges()) {
+        if (!context.clientAddress().isEmpty()) {
             pending.client = context;
         }
         try {
@@ -821,7 +821,14 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 }
                 queued.decrementAndGet();
                 operations.add(pending);
-                bytes += run(pending, delta, records);
+                try {
+                    bytes += run(pending, delta, records);
+                } catch (RuntimeException e) {
+                    failed(pending, e);
+                    // Some of its records may have been applied.
+                    delta = new MetadataDelta(base);
+                    delta.replayAll(records);
+                }
             }
             if (records.isEmpty()) {
                 // Nothing is written, and nothing that is not committed was looked at.
@@ -830,6 +837,17 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 append(records, operations);
             }
         }
+    }
+
+    /// An operation is a function of an immutable image, and nothing of one that throws is written. A client's
+    /// therefore fails alone. The cluster cannot work without those of nodes and of the controller itself.
+    private void failed(Pending<?> pending, RuntimeException cause) {
+        if (pending.client == null) {
+            faults.handle("controller operation " + pending.name, cause);
+        } else {
+            LOG.error("a controller operation failed and changed nothing: operation={}", pending.name, cause);
+        }
+        pending.error = new ApiException(Errors.UNKNOWN_SERVER_ERROR);
     }
 
     /// Runs one operation on the state so far. Returns the size of its records.
@@ -846,16 +864,15 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         } catch (ApiException e) {
             pending.error = e;
             return 0;
-        } catch (RuntimeException e) {
-            faults.handle("controller operation " + pending.name, e);
-            pending.error = new ApiException(Errors.UNKNOWN_SERVER_ERROR);
-            return 0;
         }
         int bytes = 0;
+        int largest = 0;
         for (MetadataRecord record : result.records()) {
-            bytes += record.getSerializedSize() + 4;
+            int size = record.getSerializedSize() + 4;
+            bytes += size;
+            largest = Math.max(largest, size);
         }
-        if (result.atomic() && bytes > MAX_ATOMIC_BYTES) {
+        if ((result.atomic() ? bytes : largest) > MAX_ATOMIC_BYTES) {
             pending.error = new ApiException(
                     Errors.POLICY_VIOLATION,
                     "The request changes too much at once (" + bytes + " bytes of metadata, at most " + MAX_ATOMIC_BYTES
@@ -865,7 +882,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         delta.replayAll(result.records());
         records.addAll(result.records());
         pending.response = result.response();
-        if (pending.client != null && !result.records().isEmpty()) {
+        if (pending.client != null
+                && metrics.hearsChanges()
+                && !result.records().isEmpty()) {
             pending.change =
                     new MetadataChange(pending.client, pending.name, before, delta.current(), result.records());
         }

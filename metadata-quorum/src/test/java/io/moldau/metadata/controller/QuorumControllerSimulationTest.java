@@ -614,4 +614,33 @@ class QuorumControllerSimulationTest {
     private static MetadataImage image(Cluster cluster) {
         return cluster.group.member(0).applied().image();
     }
+
+    @Test
+    void aClientsOperationThatThrowsFailsAlone() {
+        var cluster = new Cluster(4);
+        cluster.electAndSettle(0);
+        cluster.registerBroker(0, 1);
+        var client = new ControllerContext(
+                "User:test", "127.0.0.1", (short) 7, cluster.context().deadlineNanos());
+        var broken = createTopic("broken");
+        broken.topics().getFirst().setConfigs(List.of(nullNamed()));
+        QuorumController controller = cluster.controllers.get(0);
+
+        controller.createTopics(client, createTopic("in-flight"));
+        var before = controller.createTopics(client, createTopic("before"));
+        var failed = controller.createTopics(client, broken);
+        var repeated = controller.createTopics(client, createTopic("before"));
+        cluster.settle();
+
+        assertThat(cluster.faults.faults()).isEmpty();
+        assertThat(failure(failed)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        assertThat(before.join().topics().getFirst().errorCode()).isZero();
+        assertThat(repeated.join().topics().getFirst().errorCode()).isEqualTo(Errors.TOPIC_ALREADY_EXISTS.code());
+        assertThat(image(cluster).topics().topic("broken")).isNull();
+    }
+
+    @SuppressWarnings("NullAway")
+    private static CreateTopicsRequestData.CreatableTopicConfig nullNamed() {
+        return new CreateTopicsRequestData.CreatableTopicConfig().setName(null).setValue("1");
+    }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.transaction;
 
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
+import io.moldau.broker.metadata.TopicNames;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.common.ApiException;
@@ -42,7 +43,9 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
             }
             Set<String> refused = new HashSet<>();
             request.v3AndBelowTopics().forEach(topic -> {
-                if (!context.rights().allowTopic(AclOperation.WRITE, topic.name())) {
+                // Markers in an internal topic would reach its coordinator. Offsets join by AddOffsetsToTxn.
+                if (TopicNames.isInternal(topic.name())
+                        || !context.rights().allowTopic(AclOperation.WRITE, topic.name())) {
                     refused.add(topic.name());
                 }
             });

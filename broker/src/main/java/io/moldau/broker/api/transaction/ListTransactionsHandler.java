@@ -1,7 +1,7 @@
 package io.moldau.broker.api.transaction;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.config.ClientPatterns;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
@@ -46,7 +46,7 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
             return id -> true;
         }
         try {
-            return Pattern.compile(expression)::matches;
+            return ClientPatterns.compile(expression)::matches;
         } catch (PatternSyntaxException e) {
             throw new ApiException(
                     Errors.INVALID_REGULAR_EXPRESSION,

@@ -25,6 +25,7 @@ import io.moldau.wire.message.LeaveGroupResponseData.MemberResponse;
 import io.moldau.wire.message.SyncGroupRequestData;
 import io.moldau.wire.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import io.moldau.wire.message.SyncGroupResponseData;
+import io.moldau.wire.protocol.WireFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -800,7 +801,8 @@ final class ClassicGroups {
         // Same shape as Kafka's: tools show these ids, and people cut the name off at the first dash of the UUID.
         long high = (random.nextLong() & 0xFFFFFFFFFFFF0FFFL) | 0x4000L;
         long low = (random.nextLong() & 0x3FFFFFFFFFFFFFFFL) | 0x8000000000000000L;
-        return prefix + "-" + new UUID(high, low);
+        // With the suffix, a client id of the greatest length would no longer fit into a string of the protocol.
+        return WireFormat.abbreviate(prefix + "-" + new UUID(high, low));
     }
 
     private static String orEmpty(@Nullable String text) {

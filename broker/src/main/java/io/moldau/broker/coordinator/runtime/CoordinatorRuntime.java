@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 
 /// The coordinator shards of one internal topic on this node: one for each partition it leads.
 ///
@@ -28,7 +29,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
     ///
     /// @param executor for what may block or must leave the timer's thread
     /// @param compression of the batches written
-    /// @param maxBatchBytes the topic's `max.message.bytes`
+    /// @param batchLimit the largest batch that the topic takes at the moment, in bytes
     /// @param loadBufferBytes how much is read at a time while loading
     /// @param writeTimeoutMs how long an operation may wait for its records to be committed
     public record Services(
@@ -40,9 +41,41 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
             FaultHandler faults,
             CoordinatorMetrics metrics,
             Compression compression,
-            int maxBatchBytes,
+            IntSupplier batchLimit,
             int loadBufferBytes,
-            long writeTimeoutMs) {}
+            long writeTimeoutMs) {
+
+        /// With a limit that never changes.
+        public Services(
+                CoordinatorLog log,
+                RecordDecoder decoder,
+                Time time,
+                Timer timer,
+                Executor executor,
+                FaultHandler faults,
+                CoordinatorMetrics metrics,
+                Compression compression,
+                int maxBatchBytes,
+                int loadBufferBytes,
+                long writeTimeoutMs) {
+            this(
+                    log,
+                    decoder,
+                    time,
+                    timer,
+                    executor,
+                    faults,
+                    metrics,
+                    compression,
+                    () -> maxBatchBytes,
+                    loadBufferBytes,
+                    writeTimeoutMs);
+        }
+
+        public int maxBatchBytes() {
+            return batchLimit.getAsInt();
+        }
+    }
 
     private final String topic;
     private final IntFunction<S> newShard;

@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Deadline;
 import io.moldau.log.producer.TransactionTerms;
+import io.moldau.wire.protocol.UnsupportedFieldException;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ import org.slf4j.event.Level;
 final class ShardRunner<S extends CoordinatorShard> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
+    private static final long REFUSAL_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// Where the term is. Each step is taken once, and closing is possible from everywhere.
     enum Status {
@@ -48,6 +51,7 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     private final List<Function<S, CoordinatorResult>> afterLoading = new ArrayList<>();
     private long nextSequence = Timeline.COMMITTED + 1;
+    private long nextRefusalLogNanos;
     private @Nullable WriteBatch open;
     private final ArrayDeque<WriteBatch> toAppend = new ArrayDeque<>();
     private @Nullable WriteBatch appending;
@@ -64,6 +68,7 @@ final class ShardRunner<S extends CoordinatorShard> {
         this.leaderEpoch = leaderEpoch;
         this.shard = shard;
         this.services = services;
+        this.nextRefusalLogNanos = services.time().nanoseconds();
         this.mailbox = new ShardMailbox(this::write, services.faults());
         this.timers = new ShardTimers(services.timer(), services.time(), this::onTimerFired);
     }
@@ -242,26 +247,32 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     /// Puts the records into the open batch, or a fresh one where they don't fit, and replays them.
     ///
-    /// @return false if they fit into no batch
+    /// @return false if they fit into no batch or cannot be encoded; nothing was replayed then
     private boolean enqueue(CoordinatorResult result) {
         int limit = services.maxBatchBytes();
         var keys = new ArrayList<byte[]>(result.records().size());
         var values = new ArrayList<byte @Nullable []>(result.records().size());
-        int bound = 0;
+        long bound = 0;
         for (var record : result.records()) {
-            var key = record.encodedKey();
-            var value = record.encodedValue();
-            int size = BatchBuilder.recordSizeBound(key.length, value == null ? 0 : value.length);
-            if (size + RecordBatch.HEADER_SIZE > limit) {
-                return false;
+            byte[] key;
+            byte[] value;
+            try {
+                key = record.encodedKey();
+                value = record.encodedValue();
+            } catch (IllegalArgumentException | UnsupportedFieldException e) {
+                return refuse("a record cannot be encoded: " + e.getMessage());
             }
-            bound = Math.addExact(bound, size);
+            int size = BatchBuilder.recordSizeBound(key.length, value == null ? 0 : value.length);
+            bound += size;
+            long together = (result.splittable() ? size : bound) + RecordBatch.HEADER_SIZE;
+            if (together > limit) {
+                return refuse("its records take at least " + together + " bytes and a batch at most " + limit
+                        + "; raise max.message.bytes of the topic, and segment.bytes if that is lower");
+            }
             keys.add(key);
             values.add(value);
         }
-        if (bound + RecordBatch.HEADER_SIZE > limit && !result.splittable()) {
-            return false;
-        }
+
         var batch = begin();
         var transaction = batch.transaction();
         if (!result.splittable() && batch.sizeInBytes() + bound > limit) {
@@ -283,6 +294,17 @@ final class ShardRunner<S extends CoordinatorShard> {
             }
         }
         return true;
+    }
+
+    /// Clients retry at once, so the log gets one line in each interval.
+    private boolean refuse(String reason) {
+        long now = services.time().nanoseconds();
+        if (now - nextRefusalLogNanos >= 0) {
+            nextRefusalLogNanos = now + REFUSAL_LOG_INTERVAL_NANOS;
+            LOG.warn("An operation of a coordinator was refused: partition={} reason=\"{}\"", partition, reason);
+        }
+        services.metrics().batchFailed(partition, Errors.MESSAGE_TOO_LARGE, 1);
+        return false;
     }
 
     private WriteBatch nextBatch() {

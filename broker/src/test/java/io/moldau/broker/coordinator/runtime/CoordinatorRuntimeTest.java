@@ -534,4 +534,16 @@ class CoordinatorRuntimeTest {
 
         assertThat(answers).containsExactly("REQUEST_TIMED_OUT", "REQUEST_TIMED_OUT");
     }
+
+    @Test
+    void aRecordThatCannotBeEncodedFailsOnlyItsOperation() {
+        log.holdAppends();
+        add("a");
+        add("b");
+        add("\ufffd".repeat(11_000));
+        add("b");
+        log.releaseAppends();
+
+        assertThat(answers).containsExactly("MESSAGE_TOO_LARGE", "a1", "b1", "b2");
+    }
 }

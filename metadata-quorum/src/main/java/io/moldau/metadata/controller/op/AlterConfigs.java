@@ -19,6 +19,7 @@ import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterConfigsResponseData;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
 import io.moldau.wire.message.IncrementalAlterConfigsResponseData;
+import io.moldau.wire.protocol.Utf8;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -196,16 +197,18 @@ public final class AlterConfigs {
                 case 1 -> wanted.remove(key);
                 case 2 -> {
                     var parts = parts(resource, wanted.get(key), key, "APPEND");
+                    var present = new HashSet<>(parts);
                     for (String part : Objects.requireNonNull(value).split(",", -1)) {
-                        if (!parts.contains(part)) {
+                        if (present.add(part)) {
                             parts.add(part);
                         }
                     }
-                    wanted.put(key, String.join(",", parts));
+                    wanted.put(key, checkLength(key, String.join(",", parts)));
                 }
                 case 3 -> {
                     var parts = parts(resource, wanted.get(key), key, "SUBTRACT");
-                    parts.removeAll(Arrays.asList(Objects.requireNonNull(value).split(",", -1)));
+                    parts.removeAll(new HashSet<>(
+                            Arrays.asList(Objects.requireNonNull(value).split(",", -1))));
                     wanted.put(key, String.join(",", parts));
                 }
                 default ->
@@ -216,6 +219,17 @@ public final class AlterConfigs {
             }
         }
         return wanted;
+    }
+
+    /// DescribeConfigs must be able to return the value.
+    private static String checkLength(String key, String value) {
+        if (Utf8.length(value) > Short.MAX_VALUE) {
+            throw new ApiException(
+                    Errors.INVALID_CONFIG,
+                    "The value of " + key + " would be longer than " + Short.MAX_VALUE
+                            + " bytes. Remove entries first.");
+        }
+        return value;
     }
 
     private List<String> parts(ConfigResource resource, @Nullable String current, String key, String operation) {
@@ -232,11 +246,15 @@ public final class AlterConfigs {
 
     private void change(
             MetadataImage image, ConfigResource resource, Map<String, String> wanted, List<MetadataRecord> records) {
-        Optional<ApiError> error = validator.validate(resource, wanted);
+        Map<String, String> current = image.configs().overrides(resource);
+        var checked = new TreeMap<>(wanted);
+        checked.entrySet()
+                .removeIf(entry -> entry.getValue().equals(current.get(entry.getKey()))
+                        && !validator.isReadable(resource.type(), entry.getKey(), entry.getValue()));
+        Optional<ApiError> error = validator.validate(resource, checked);
         if (error.isPresent()) {
             throw error.get().exception();
         }
-        Map<String, String> current = image.configs().overrides(resource);
         checkMinIsr(image, resource, current, wanted);
         wanted.forEach((key, value) -> {
             if (!value.equals(current.get(key))) {

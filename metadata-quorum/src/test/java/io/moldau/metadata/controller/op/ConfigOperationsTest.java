@@ -155,4 +155,12 @@ class ConfigOperationsTest {
         assertThat(operation.replacing(image, request.setValidateOnly(true)).records())
                 .isEmpty();
     }
+
+    @Test
+    void aListCannotGrowBeyondAStringOfTheProtocol() {
+        assertThat(alter(resource(2, "t", change("cleanup.policy", APPEND, "a".repeat(20_000)))))
+                .isEqualTo(Errors.NONE);
+        assertThat(alter(resource(2, "t", change("cleanup.policy", APPEND, "b".repeat(20_000)))))
+                .isEqualTo(Errors.INVALID_CONFIG);
+    }
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The keys a configuration may have, in the order they are documented. Immutable.
 public final class ConfigSchema {
 
+    private static final int MAX_COMPARED_CHARS = 100;
+
     private final Map<String, ConfigKey<?>> keys;
 
     private ConfigSchema(Map<String, ConfigKey<?>> keys) {
@@ -78,10 +80,12 @@ public final class ConfigSchema {
 
     /// The same among other names.
     public static @Nullable String nearest(String name, Iterable<String> names) {
+        // The search takes time in proportion to the length, which a client chooses.
+        String compared = name.length() > MAX_COMPARED_CHARS ? name.substring(0, MAX_COMPARED_CHARS) : name;
         String best = null;
         int bestDistance = Integer.MAX_VALUE;
         for (String candidate : names) {
-            int distance = distance(name, candidate, bestDistance);
+            int distance = distance(compared, candidate, bestDistance);
             if (distance < bestDistance) {
                 best = candidate;
                 bestDistance = distance;

@@ -88,7 +88,8 @@ public final class ConfigType<T> {
     }
 
     public static ConfigType<Double> anyDouble() {
-        return new ConfigType<>(Kind.DOUBLE, Double::parseDouble, String::valueOf, v -> "", "");
+        return new ConfigType<>(
+                Kind.DOUBLE, Double::parseDouble, String::valueOf, v -> v.isNaN() ? "it must be a number" : "", "");
     }
 
     public static ConfigType<Double> doubleBetween(double min, double max) {

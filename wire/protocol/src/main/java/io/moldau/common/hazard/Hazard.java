@@ -33,7 +33,9 @@ public enum Hazard {
     /// Two processes claim the id of one broker or controller.
     DUPLICATE_BROKER(false),
     /// The controller cannot connect to a broker that sends heartbeats.
-    BROKER_LISTENER_UNREACHABLE(false);
+    BROKER_LISTENER_UNREACHABLE(false),
+    /// The metadata holds a setting whose value this node cannot read.
+    UNREADABLE_SETTING(false);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

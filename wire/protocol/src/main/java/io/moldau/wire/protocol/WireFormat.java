@@ -13,6 +13,7 @@ public final class WireFormat {
 
     private static final int MAX_STRING_BYTES = Short.MAX_VALUE;
     private static final int MAX_INITIAL_CAPACITY = 1024;
+    private static final int ABBREVIATED_CHARS = 500;
 
     private WireFormat() {}
 
@@ -39,12 +40,39 @@ public final class WireFormat {
     // ---- reading
 
     public static String readString(Readable in, boolean flexible, String field) {
-        return in.readString(stringLength(notNull(stringPrefix(in, flexible), field), field));
+        return readString(in, notNull(stringPrefix(in, flexible), field), field);
     }
 
     public static @Nullable String readNullableString(Readable in, boolean flexible, String field) {
         int length = stringPrefix(in, flexible);
-        return length == -1 ? null : in.readString(stringLength(length, field));
+        return length == -1 ? null : readString(in, length, field);
+    }
+
+    private static String readString(Readable in, int length, String field) {
+        return checkEncodable(in.readString(stringLength(length, field)), field);
+    }
+
+    /// Invalid UTF-8 is decoded to replacement characters, as in Kafka. Each takes three bytes when it is encoded
+    /// again, so a string that was read may be too long for a record or a response.
+    ///
+    /// @throws MalformedMessageException if the string cannot be written
+    public static String checkEncodable(String value, String field) {
+        if (!fits(value)) {
+            throw new MalformedMessageException("string field " + field
+                    + " is not valid UTF-8 and would take more than " + MAX_STRING_BYTES + " bytes");
+        }
+        return value;
+    }
+
+    private static boolean fits(String value) {
+        return value.length() <= MAX_STRING_BYTES / 3 || Utf8.length(value) <= MAX_STRING_BYTES;
+    }
+
+    /// The text, or its beginning and end if it is too long for a string of the protocol.
+    public static String abbreviate(String text) {
+        return fits(text)
+                ? text
+                : text.substring(0, ABBREVIATED_CHARS) + " [...] " + text.substring(text.length() - ABBREVIATED_CHARS);
     }
 
     public static byte[] readBytes(Readable in, boolean flexible, String field) {
@@ -137,6 +165,10 @@ public final class WireFormat {
             return;
         }
         int length = Utf8.length(value);
+        if (length > MAX_STRING_BYTES && isDiagnostic(field)) {
+            writeString(out, nullable, flexible, abbreviate(value), field);
+            return;
+        }
         if (length > MAX_STRING_BYTES) {
             throw new IllegalArgumentException(
                     "field " + field + " takes " + length + " bytes, a string can take " + MAX_STRING_BYTES);
@@ -147,6 +179,11 @@ public final class WireFormat {
             out.writeShort(length);
         }
         out.writeUtf8(value, length);
+    }
+
+    /// Error messages quote what a client sent, which may already have the greatest length.
+    private static boolean isDiagnostic(String field) {
+        return field.endsWith("errorMessage") || field.endsWith("ErrorMessage") || field.endsWith("statusDetail");
     }
 
     public static void writeBytes(

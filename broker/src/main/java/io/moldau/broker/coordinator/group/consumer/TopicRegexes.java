@@ -1,7 +1,7 @@
 package io.moldau.broker.coordinator.group.consumer;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.config.ClientPatterns;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.MetadataImage;
@@ -20,7 +20,7 @@ public final class TopicRegexes {
     /// @throws ApiException INVALID_REGULAR_EXPRESSION
     public static void validate(String regex) {
         try {
-            Pattern.compile(regex);
+            ClientPatterns.compile(regex);
         } catch (PatternSyntaxException malformed) {
             throw new ApiException(
                     Errors.INVALID_REGULAR_EXPRESSION,
@@ -38,7 +38,7 @@ public final class TopicRegexes {
         for (var regex : regexes) {
             var topics = new TreeSet<String>();
             try {
-                var pattern = Pattern.compile(regex);
+                var pattern = ClientPatterns.compile(regex);
                 for (var topic : image.topics().topics()) {
                     if (pattern.matches(topic.name()) && sees.test(topic.name())) {
                         topics.add(topic.name());
