@@ -68,7 +68,9 @@ final class BatchWriter {
             epochs.assign(leaderEpoch, batch.baseOffset());
         }
         if (batch.hasProducerId() && (!batch.isControl() || marker != null)) {
-            var completed = producers.states().append(batch, marker);
+            var completed = producers
+                    .states()
+                    .append(batch, marker, environment.producerMemory().coarseNowMs());
             if (completed != null && completed.aborted()) {
                 addAborted(active, completed);
                 // It may be the segment's first, whose file has a name that the disk does not know yet.

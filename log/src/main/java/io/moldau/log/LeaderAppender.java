@@ -139,6 +139,11 @@ final class LeaderAppender {
             if (check instanceof SequenceCheck.Refused(Errors error, String message)) {
                 return reject(error, message + " (" + partition() + ")");
             }
+            String noMemory = context.origin().isClient() ? producers.refusalOf(batch.producerId()) : null;
+            if (noMemory != null) {
+                // As for a full disk: every client retries this error, and keeps the order of its batches.
+                return reject(Errors.KAFKA_STORAGE_ERROR, noMemory);
+            }
             if (check instanceof SequenceCheck.Unverified) {
                 return new AppendOutcome.Unverified(producers
                         .states()

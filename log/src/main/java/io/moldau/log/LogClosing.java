@@ -51,6 +51,7 @@ final class LogClosing {
             }
             var summary = content.state().open() ? closeFiles() : saver.summary();
             home.retire();
+            producers.noteCount();
             return summary;
         } catch (IOException e) {
             throw home.failed(e);
@@ -94,6 +95,7 @@ final class LogClosing {
 
     private void retire() {
         home.retire();
+        producers.noteCount();
         for (var segment : content.state().segments()) {
             segment.release();
         }

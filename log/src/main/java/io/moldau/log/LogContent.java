@@ -199,6 +199,7 @@ final class LogContent {
                             settings.config().indexIntervalBytes(),
                             environment.producerIdExpirationMs().getAsInt(),
                             environment.time().milliseconds())
+                    .within(environment.producerMemory())
                     .load();
         } catch (CorruptLogException e) {
             LOG.error("A log is refused until the next start partition={} reason={}", partition(), e.getMessage());

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.time.Time;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.ScratchBuffers;
 import java.util.function.IntSupplier;
@@ -22,4 +23,30 @@ public record LogEnvironment(
         ScratchBuffers checking,
         long checkedForNanos,
         IntSupplier producerIdExpirationMs,
-        WatchList watchList) {}
+        WatchList watchList,
+        ProducerMemory producerMemory) {
+
+    /// Without a bound on producer states.
+    public LogEnvironment(
+            LogStorage storage,
+            Time time,
+            LogMetrics metrics,
+            RandomGenerator random,
+            ScratchBuffers scratch,
+            ScratchBuffers checking,
+            long checkedForNanos,
+            IntSupplier producerIdExpirationMs,
+            WatchList watchList) {
+        this(
+                storage,
+                time,
+                metrics,
+                random,
+                scratch,
+                checking,
+                checkedForNanos,
+                producerIdExpirationMs,
+                watchList,
+                ProducerMemory.unlimited());
+    }
+}

@@ -26,6 +26,8 @@ final class LogProducers {
     private long firstUnstableOffset = Long.MAX_VALUE;
     private long newestSnapshot = -1;
     private int bytesSinceSnapshot;
+    /// What is counted for the states in the node's share.
+    private long countedBytes;
     private volatile boolean awaitsHighWatermark;
     private volatile int count;
     private volatile int openTransactions;
@@ -65,14 +67,36 @@ final class LogProducers {
         firstUnstableOffset = first == Long.MAX_VALUE ? first : Math.max(first, logStartOffset);
         awaitsHighWatermark = states.awaitsHighWatermark();
         openTransactions = states.openTransactions();
-        count = states.size();
+        noteCount();
     }
 
-    /// Takes note of how many producers there are.
+    /// Takes note of how many producers there are, and of the heap they take.
     void noteCount() {
         if (states.size() != count) {
             count = states.size();
         }
+        countBytes(home.isRetired() ? 0 : states.bytes());
+    }
+
+    private void countBytes(long bytes) {
+        if (bytes != countedBytes) {
+            environment.producerMemory().share().reserve(bytes - countedBytes);
+            countedBytes = bytes;
+        }
+    }
+
+    /// Why a client's batch is refused for lack of memory; null if it is not.
+    @Nullable
+    String refusalOf(long producerId) {
+        var memory = environment.producerMemory();
+        return memory.isFull() && !states.knows(producerId) ? memory.refuseNewProducer() : null;
+    }
+
+    /// @return how many were evicted
+    int evictIdle(long nowMs, long idleMs) {
+        int evicted = states.evictIdle(nowMs, idleMs);
+        noteCount();
+        return evicted;
     }
 
     void removeExpired(long nowMs) {
@@ -94,13 +118,15 @@ final class LogProducers {
     void reload(List<LogSegment> segments, long logStartOffset, long logEndOffset, long highWatermark)
             throws IOException {
         var offsets = snapshotOffsets();
+        countBytes(0); // the new states take the place of these
         states = new ProducerRecovery(
                         environment.storage(),
                         home.directory(),
                         home.topicId(),
                         home.topicPartition().partition(),
                         segments,
-                        offsets)
+                        offsets,
+                        environment.producerMemory())
                 .restore(
                         logStartOffset,
                         logEndOffset,

@@ -8,6 +8,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
+import io.moldau.log.producer.IdleBytes;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.LogLoader;
@@ -385,6 +386,34 @@ public final class PartitionLog {
         content.lock();
         try {
             return producers.states().activeProducers();
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// Adds the producers that could be evicted.
+    public void addIdleProducers(IdleBytes idle, long nowMs) {
+        if (producers.count() == 0) {
+            return;
+        }
+        content.lock();
+        try {
+            producers.states().addIdle(idle, nowMs);
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// Forgets producers that have been idle for at least that long and have no open transaction.
+    ///
+    /// @return how many
+    public int evictProducers(long nowMs, long idleMs) {
+        if (producers.count() == 0) {
+            return 0;
+        }
+        content.lock();
+        try {
+            return producers.evictIdle(nowMs, idleMs);
         } finally {
             content.unlock();
         }

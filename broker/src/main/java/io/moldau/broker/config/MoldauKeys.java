@@ -178,6 +178,14 @@ public final class MoldauKeys {
                     + "given to readers without another check. The first read after that checks them again, before "
                     + "anybody gets them.");
 
+    public static final ConfigKey<Long> PRODUCER_ID_MIN_IDLE_MS = ConfigKey.of(
+                    "moldau.producer.id.min.idle.ms", ConfigType.longAtLeast(0))
+            .defaultTo(300_000L)
+            .importance(LOW)
+            .describedAs("How long a producer must have been idle before its state may be evicted when the memory for "
+                    + "producer states is short. Keep it at or above the producers' delivery.timeout.ms: a batch that is "
+                    + "retried after the eviction is appended twice.");
+
     public static final ConfigKey<String> LOG_DIR_PLACEMENT = ConfigKey.of(
                     "moldau.log.dir.placement", ConfigType.oneOf("count", "free-bytes"))
             .defaultTo("count")
@@ -239,6 +247,7 @@ public final class MoldauKeys {
             KnownKey.used(STORAGE_FULL_BYTES).clusterWide(),
             KnownKey.used(STORAGE_RESERVE_BYTES).clusterWide(),
             KnownKey.used(READ_CHECK_INTERVAL_MS),
+            KnownKey.used(PRODUCER_ID_MIN_IDLE_MS),
             KnownKey.used(SCRUB_BYTES_PER_SECOND),
             KnownKey.used(SCRUB_INTERVAL_MS));
 

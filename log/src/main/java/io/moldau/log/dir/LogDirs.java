@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogConfig;
@@ -12,6 +13,7 @@ import io.moldau.log.LogEnvironment;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.WatchList;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
@@ -83,7 +85,7 @@ public final class LogDirs implements AutoCloseable {
         this.environment = environment;
         this.config = config;
         this.storage = environment.storage();
-        this.maintenance = new LogMaintenance(this, config, environment.time());
+        this.maintenance = new LogMaintenance(this, config, environment.time(), environment.producerMemory());
         this.cleaner = new LogCleaner(this, environment.time(), environment.metrics());
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
         this.recovery = new LogRecovery(Map.of(), 1, environment.time(), environment.metrics());
@@ -152,7 +154,11 @@ public final class LogDirs implements AutoCloseable {
                 new ScratchBuffers(CHECK_BYTES),
                 TimeUnit.MILLISECONDS.toNanos(config.readCheckIntervalMs()),
                 config.producerIdExpirationMs(),
-                new WatchList());
+                new WatchList(),
+                new ProducerMemory(
+                        config.memory().share(MemoryUse.PRODUCER_STATES),
+                        config.producerMinIdleMs(),
+                        time.milliseconds()));
         var dirs = new LogDirs(environment, config);
         IOException failure = null;
         for (var path : directories) {

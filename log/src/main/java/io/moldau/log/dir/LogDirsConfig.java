@@ -1,5 +1,7 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.log.producer.ProducerMemory;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
@@ -17,6 +19,8 @@ import java.util.random.RandomGenerator;
 ///     are
 ///     (`moldau.log.dir.placement`)
 /// @param random for the names of deleted directories and the jitter of segment rolls
+/// @param memory the node's
+/// @param producerMinIdleMs `moldau.producer.id.min.idle.ms`
 public record LogDirsConfig(
         long checkpointIntervalMs,
         long retentionCheckIntervalMs,
@@ -26,7 +30,49 @@ public record LogDirsConfig(
         int recoveryThreads,
         long readCheckIntervalMs,
         boolean byFreeBytes,
-        RandomGenerator random) {
+        RandomGenerator random,
+        MemoryBudget memory,
+        long producerMinIdleMs) {
+
+    /// Without bounds on memory.
+    public LogDirsConfig(
+            long checkpointIntervalMs,
+            long retentionCheckIntervalMs,
+            long recoveryPointCheckpointIntervalMs,
+            IntSupplier producerIdExpirationMs,
+            int producerIdCheckIntervalMs,
+            int recoveryThreads,
+            long readCheckIntervalMs,
+            boolean byFreeBytes,
+            RandomGenerator random) {
+        this(
+                checkpointIntervalMs,
+                retentionCheckIntervalMs,
+                recoveryPointCheckpointIntervalMs,
+                producerIdExpirationMs,
+                producerIdCheckIntervalMs,
+                recoveryThreads,
+                readCheckIntervalMs,
+                byFreeBytes,
+                random,
+                MemoryBudget.unlimited(),
+                ProducerMemory.DEFAULT_MIN_IDLE_MS);
+    }
+
+    public LogDirsConfig withMemory(MemoryBudget budget, long minIdleMs) {
+        return new LogDirsConfig(
+                checkpointIntervalMs,
+                retentionCheckIntervalMs,
+                recoveryPointCheckpointIntervalMs,
+                producerIdExpirationMs,
+                producerIdCheckIntervalMs,
+                recoveryThreads,
+                readCheckIntervalMs,
+                byFreeBytes,
+                random,
+                budget,
+                minIdleMs);
+    }
 
     /// Kafka's defaults, where Kafka has the setting.
     public static LogDirsConfig defaults(RandomGenerator random) {

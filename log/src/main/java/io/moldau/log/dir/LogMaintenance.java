@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
 import java.util.concurrent.TimeUnit;
@@ -30,16 +31,18 @@ public final class LogMaintenance {
     private final Time time;
     private final LogDirs dirs;
     private final LogDirsConfig config;
+    private final ProducerEviction producerEviction;
     private long nextSaveMs;
     private long nextOffsetCheckpointMs;
     private long nextRetentionMs;
     private long nextPressedRetentionMs = Long.MIN_VALUE;
     private long nextProducerExpiryMs;
 
-    LogMaintenance(LogDirs dirs, LogDirsConfig config, Time time) {
+    LogMaintenance(LogDirs dirs, LogDirsConfig config, Time time, ProducerMemory producerMemory) {
         long nowMs = time.milliseconds();
         this.time = time;
         this.dirs = dirs;
+        this.producerEviction = new ProducerEviction(producerMemory, dirs::logs);
         this.config = config;
         this.nextSaveMs = Durations.afterMs(nowMs, config.checkpointIntervalMs());
         this.nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
@@ -50,6 +53,7 @@ public final class LogMaintenance {
     /// Does what is due.
     public void runOnce(long nowMs) {
         dirs.recovery().report();
+        producerEviction.runOnce(nowMs);
         attempt(dirs::flushRolled);
         for (var log : dirs.watchedLogs()) {
             if (log.flushIsDue(nowMs)) {

@@ -1,11 +1,14 @@
 package io.moldau.log.producer;
 
 import io.moldau.wire.record.RecordBatch;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// One producer as the log remembers it: epoch, the last batches of that epoch, the open transaction.
 ///
-/// Mutable; belongs to one [ProducerStates].
-final class ProducerEntry {
+/// Mutable; belongs to one [ProducerStates], in whose table it is its own key: equal by the producer id alone.
+final class ProducerEntry implements Comparable<ProducerEntry> {
 
     /// A client may have five in flight on each connection: at the leader before and at this one. Were only five kept,
     /// as in Kafka, one before them that is sent again would be refused, though it is in the log.
@@ -13,34 +16,43 @@ final class ProducerEntry {
 
     static final long NO_TRANSACTION = -1L;
 
-    final long producerId;
+    /// Of an entry with one batch: the object, its node in the table and its slot, with compact object headers.
+    static final int BYTES = 112;
+
+    private static final int EARLIER_KEPT = BATCHES_KEPT - 1;
+    private static final int FIRST_EARLIER = 2;
+    private static final int WORDS = 3;
+    private static final int ARRAY_HEADER_BYTES = 16;
+
+    /// Changes only in the entry that serves for look-ups.
+    long producerId;
+
     short producerEpoch = RecordBatch.NO_PRODUCER_EPOCH;
     int coordinatorEpoch = -1;
     long lastTimestamp = RecordBatch.NO_TIMESTAMP;
     long currentTxnFirstOffset = NO_TRANSACTION;
 
-    // A ring: the batch added last is at (head + count - 1) % BATCHES_KEPT.
-    private final int[] lastSequences = new int[BATCHES_KEPT];
-    private final long[] lastOffsets = new long[BATCHES_KEPT];
-    private final int[] offsetDeltas = new int[BATCHES_KEPT];
-    private final long[] timestamps = new long[BATCHES_KEPT];
-    private int head;
-    private int count;
+    /// When this node appended its last batch; the batch's own time if the entry was loaded.
+    long seenMs;
+
+    // The newest batch. Most producers that fill a heap never write a second one to the partition.
+    private int lastSequence;
+    private int offsetDelta;
+    private long lastOffset;
+    private long timestamp;
+
+    // A ring of the batches before it, the oldest at head, each as: sequence and delta, last offset, timestamp.
+    private long @Nullable [] earlier;
+    private byte head;
+    private byte count;
 
     ProducerEntry(long producerId) {
         this.producerId = producerId;
     }
 
-    ProducerEntry copy() {
-        var copy = new ProducerEntry(producerId);
-        copy.producerEpoch = producerEpoch;
-        copy.coordinatorEpoch = coordinatorEpoch;
-        copy.lastTimestamp = lastTimestamp;
-        copy.currentTxnFirstOffset = currentTxnFirstOffset;
-        for (int i = 0; i < count; i++) {
-            copy.addBatch(lastSequence(i), lastOffset(i), offsetDelta(i), timestamp(i));
-        }
-        return copy;
+    /// What it takes on the heap, with its place in the table.
+    int bytes() {
+        return earlier == null ? BYTES : BYTES + ARRAY_HEADER_BYTES + earlier.length * Long.BYTES;
     }
 
     int batchCount() {
@@ -50,19 +62,19 @@ final class ProducerEntry {
     // Batches are numbered from the oldest, 0, to the newest, batchCount() - 1.
 
     int lastSequence(int batch) {
-        return lastSequences[slot(batch)];
+        return batch == count - 1 ? lastSequence : (int) (word(batch, 0) >> Integer.SIZE);
     }
 
     long lastOffset(int batch) {
-        return lastOffsets[slot(batch)];
+        return batch == count - 1 ? lastOffset : word(batch, 1);
     }
 
     int offsetDelta(int batch) {
-        return offsetDeltas[slot(batch)];
+        return batch == count - 1 ? offsetDelta : (int) word(batch, 0);
     }
 
     long timestamp(int batch) {
-        return timestamps[slot(batch)];
+        return batch == count - 1 ? timestamp : word(batch, 2);
     }
 
     int firstSequence(int batch) {
@@ -72,8 +84,8 @@ final class ProducerEntry {
         return last >= delta ? last - delta : Integer.MAX_VALUE - (delta - last) + 1;
     }
 
-    private int slot(int batch) {
-        return (head + batch) % BATCHES_KEPT;
+    private long word(int batch, int word) {
+        return Objects.requireNonNull(earlier)[(head + batch) % EARLIER_KEPT * WORDS + word];
     }
 
     /// The sequence of the producer's last record, or [RecordBatch#NO_SEQUENCE].
@@ -82,23 +94,46 @@ final class ProducerEntry {
     }
 
     void addBatch(int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
+        if (count > 0) {
+            keepAsEarlier();
+        }
+        this.lastSequence = lastSequence;
+        this.lastOffset = lastOffset;
+        this.offsetDelta = offsetDelta;
+        this.timestamp = timestamp;
+        count++;
+    }
+
+    /// The ring turns only at its full size, so it can grow by a plain copy before that.
+    private void keepAsEarlier() {
         if (count == BATCHES_KEPT) {
-            head = (head + 1) % BATCHES_KEPT;
+            head = (byte) ((head + 1) % EARLIER_KEPT);
             count--;
         }
-        int slot = slot(count);
-        lastSequences[slot] = lastSequence;
-        lastOffsets[slot] = lastOffset;
-        offsetDeltas[slot] = offsetDelta;
-        timestamps[slot] = timestamp;
-        count++;
+        int at = (head + count - 1) % EARLIER_KEPT * WORDS;
+        long[] ring = earlier;
+        if (ring == null) {
+            ring = new long[FIRST_EARLIER * WORDS];
+            earlier = ring;
+        } else if (at >= ring.length) {
+            ring = Arrays.copyOf(ring, EARLIER_KEPT * WORDS);
+            earlier = ring;
+        }
+        ring[at] = (long) lastSequence << Integer.SIZE | Integer.toUnsignedLong(offsetDelta);
+        ring[at + 1] = lastOffset;
+        ring[at + 2] = timestamp;
+    }
+
+    /// Forgets the batches, to be given them anew.
+    void clearBatches() {
+        head = 0;
+        count = 0;
     }
 
     void enterEpoch(short epoch) {
         if (producerEpoch != epoch) {
             producerEpoch = epoch;
-            head = 0;
-            count = 0;
+            clearBatches();
         }
     }
 
@@ -119,5 +154,21 @@ final class ProducerEntry {
     ActiveProducer describe() {
         return new ActiveProducer(
                 producerId, producerEpoch, lastSequence(), lastTimestamp, coordinatorEpoch, currentTxnFirstOffset);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ProducerEntry that && producerId == that.producerId;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(producerId);
+    }
+
+    /// Clients choose their ids: those that collide are kept in a tree.
+    @Override
+    public int compareTo(ProducerEntry other) {
+        return Long.compare(producerId, other.producerId);
     }
 }

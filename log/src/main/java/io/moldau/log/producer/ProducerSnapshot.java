@@ -118,88 +118,105 @@ public final class ProducerSnapshot {
 
     /// What stands in a snapshot; nothing if the bytes are damaged.
     public static Optional<List<Entry>> entries(byte[] content) {
+        if (!isIntact(content)) {
+            return Optional.empty();
+        }
+        var buffer = ByteBuffer.wrap(content).position(ENTRIES_OFFSET);
+        int count = buffer.getInt();
+        var entries = new ArrayList<Entry>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(readEntry(buffer));
+        }
+        return Optional.of(entries);
+    }
+
+    /// Whether version, checksum and size are right.
+    public static boolean isIntact(byte[] content) {
         var buffer = ByteBuffer.wrap(content);
         if (content.length < ENTRIES_OFFSET + 4
                 || buffer.getShort(0) != VERSION
                 || (buffer.getInt(CRC_OFFSET) & 0xFFFF_FFFFL) != crc(content)) {
-            return Optional.empty();
+            return false;
         }
         int count = buffer.position(ENTRIES_OFFSET).getInt();
-        if (count < 0 || (long) count * ENTRY_SIZE > buffer.remaining()) {
-            return Optional.empty();
-        }
-        var entries = new ArrayList<Entry>(count);
-        for (int i = 0; i < count; i++) {
-            entries.add(new Entry(
-                    buffer.getLong(),
-                    buffer.getShort(),
-                    buffer.getInt(),
-                    buffer.getLong(),
-                    buffer.getInt(),
-                    buffer.getLong(),
-                    buffer.getInt(),
-                    buffer.getLong()));
-        }
-        return Optional.of(entries);
+        return count >= 0 && (long) count * ENTRY_SIZE <= buffer.remaining();
+    }
+
+    private static Entry readEntry(ByteBuffer buffer) {
+        return new Entry(
+                buffer.getLong(),
+                buffer.getShort(),
+                buffer.getInt(),
+                buffer.getLong(),
+                buffer.getInt(),
+                buffer.getLong(),
+                buffer.getInt(),
+                buffer.getLong());
     }
 
     /// The states a snapshot holds, without producers that have expired meanwhile; nothing if the bytes are
     /// damaged.
     public static Optional<ProducerStates> parse(byte[] content, long nowMs, long expirationMs) {
-        return entries(content).map(found -> states(found, content, nowMs, expirationMs));
+        return parse(content, nowMs, expirationMs, ProducerMemory.unlimited());
     }
 
-    private static ProducerStates states(List<Entry> found, byte[] content, long nowMs, long expirationMs) {
-        int count = found.size();
-        var entries = new ProducerEntry[count];
-        for (int i = 0; i < count; i++) {
-            var from = found.get(i);
-            var entry = new ProducerEntry(from.producerId());
-            entry.producerEpoch = from.producerEpoch();
-            entry.lastTimestamp = from.lastTimestamp();
-            entry.coordinatorEpoch = from.coordinatorEpoch();
-            entry.currentTxnFirstOffset = from.currentTransactionFirstOffset();
-            entries[i] = entry;
+    /// The same, without those that do not fit into memory.
+    public static Optional<ProducerStates> parse(byte[] content, long nowMs, long expirationMs, ProducerMemory memory) {
+        if (!isIntact(content)) {
+            return Optional.empty();
         }
-        var buffer = ByteBuffer.wrap(content).position(ENTRIES_OFFSET + 4 + count * ENTRY_SIZE);
-        if (buffer.remaining() >= 8 && buffer.getInt(buffer.position()) == EARLIER_MAGIC) {
-            readEarlierBatches(buffer, entries);
-        }
+        var buffer = ByteBuffer.wrap(content).position(ENTRIES_OFFSET);
         var states = new ProducerStates();
-        for (int i = 0; i < count; i++) {
-            var entry = entries[i];
-            var newest = found.get(i);
-            if (newest.lastOffset() >= 0) {
-                entry.addBatch(
-                        newest.lastSequence(), newest.lastOffset(), newest.offsetDelta(), newest.lastTimestamp());
-            }
+        long nextFit = 0;
+        for (int left = buffer.getInt(); left > 0; left--) {
+            var entry = entryOf(readEntry(buffer));
             if (!ProducerStates.expired(entry, nowMs, expirationMs)) {
                 states.restore(entry);
             }
+            if (states.bytes() > nextFit) {
+                nextFit = memory.fitLoading(states, nowMs);
+            }
         }
-        return states;
-    }
-
-    private static void readEarlierBatches(ByteBuffer buffer, ProducerEntry[] entries) {
-        var byId = new java.util.HashMap<Long, ProducerEntry>();
-        for (var entry : entries) {
-            byId.put(entry.producerId, entry);
-        }
-        buffer.getInt();
-        int producers = buffer.getInt();
-        for (int i = 0; i < producers && buffer.remaining() >= 9; i++) {
-            var entry = byId.get(buffer.getLong());
-            int batches = buffer.get();
-            for (int b = 0; b < batches && buffer.remaining() >= EARLIER_BATCH_SIZE; b++) {
-                int lastSequence = buffer.getInt();
-                long lastOffset = buffer.getLong();
-                int offsetDelta = buffer.getInt();
-                long timestamp = buffer.getLong();
-                if (entry != null) {
-                    entry.addBatch(lastSequence, lastOffset, offsetDelta, timestamp);
+        if (buffer.remaining() >= 8 && buffer.getInt() == EARLIER_MAGIC) {
+            for (int left = buffer.getInt(); left > 0 && buffer.remaining() >= 9; left--) {
+                readEarlierBatches(buffer, states.table());
+                if (states.bytes() > nextFit) {
+                    nextFit = memory.fitLoading(states, nowMs);
                 }
             }
         }
+        return Optional.of(states);
+    }
+
+    private static ProducerEntry entryOf(Entry from) {
+        var entry = new ProducerEntry(from.producerId());
+        entry.producerEpoch = from.producerEpoch();
+        entry.lastTimestamp = from.lastTimestamp();
+        entry.coordinatorEpoch = from.coordinatorEpoch();
+        entry.currentTxnFirstOffset = from.currentTransactionFirstOffset();
+        if (from.lastOffset() >= 0) {
+            entry.addBatch(from.lastSequence(), from.lastOffset(), from.offsetDelta(), from.lastTimestamp());
+        }
+        return entry;
+    }
+
+    /// Those of one producer, which go before the newest batch that it has already.
+    private static void readEarlierBatches(ByteBuffer buffer, ProducerTable table) {
+        var entry = table.get(buffer.getLong());
+        int batches = Math.clamp(buffer.get(), 0, buffer.remaining() / EARLIER_BATCH_SIZE);
+        if (entry == null || entry.batchCount() != 1) {
+            buffer.position(buffer.position() + batches * EARLIER_BATCH_SIZE);
+            return;
+        }
+        int lastSequence = entry.lastSequence(0);
+        long lastOffset = entry.lastOffset(0);
+        int offsetDelta = entry.offsetDelta(0);
+        long timestamp = entry.timestamp(0);
+        entry.clearBatches();
+        for (int i = 0; i < batches; i++) {
+            table.addBatch(entry, buffer.getInt(), buffer.getLong(), buffer.getInt(), buffer.getLong());
+        }
+        table.addBatch(entry, lastSequence, lastOffset, offsetDelta, timestamp);
     }
 
     private static long crc(byte[] content) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Pure: opens no file, asks no clock. Mutable; whoever holds the log's append lock owns it.
 public final class ProducerStates {
 
-    private final Map<Long, ProducerEntry> producers = new HashMap<>();
+    private final ProducerTable producers = new ProducerTable();
     // First offset of each open transaction, to its producer.
     private final TreeMap<Long, Long> ongoing = new TreeMap<>();
     // Transactions whose marker is in the log but not yet below the high watermark, in order of their markers.
@@ -175,7 +175,13 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     /// @return the transaction this batch ended, if any
     public @Nullable CompletedTransaction append(RecordBatch batch, @Nullable EndTransactionMarker marker) {
-        var entry = producers.computeIfAbsent(batch.producerId(), ProducerEntry::new);
+        return append(batch, marker, Math.max(0, batch.maxTimestamp()));
+    }
+
+    /// The same for a batch that is appended now. Its own time is the client's, and says nothing about idleness.
+    public @Nullable CompletedTransaction append(RecordBatch batch, @Nullable EndTransactionMarker marker, long nowMs) {
+        var entry = producers.getOrAdd(batch.producerId());
+        entry.seenMs = nowMs;
         entry.enterEpoch(batch.producerEpoch());
         if (batch.isTransactional()) {
             endVerification(batch);
@@ -183,7 +189,7 @@ public final class ProducerStates {
         long timestamp = batch.maxTimestamp();
         if (marker == null) {
             long lastOffset = batch.lastOffset();
-            entry.addBatch(batch.lastSequence(), lastOffset, batch.lastOffsetDelta(), timestamp);
+            producers.addBatch(entry, batch.lastSequence(), lastOffset, batch.lastOffsetDelta(), timestamp);
             entry.lastTimestamp = timestamp;
             if (batch.isTransactional() && entry.currentTxnFirstOffset == ProducerEntry.NO_TRANSACTION) {
                 entry.currentTxnFirstOffset = batch.baseOffset();
@@ -244,7 +250,37 @@ public final class ProducerStates {
     /// Forgets producers that have been silent for long and have no open transaction.
     public void removeExpired(long nowMs, long expirationMs) {
         verifications.removeExpired(nowMs, expirationMs);
-        producers.values().removeIf(entry -> expired(entry, nowMs, expirationMs));
+        producers.removeIf(entry -> expired(entry, nowMs, expirationMs));
+    }
+
+    /// The heap that the producers take.
+    public long bytes() {
+        return producers.bytes();
+    }
+
+    /// Adds the producers that could be evicted.
+    public void addIdle(IdleBytes idle, long nowMs) {
+        producers.addIdle(idle, nowMs);
+    }
+
+    /// Forgets producers that have been idle for at least that long and have no open transaction.
+    ///
+    /// @return how many
+    public int evictIdle(long nowMs, long idleMs) {
+        return producers.removeIf(entry -> Math.max(0, nowMs - entry.seenMs) >= idleMs);
+    }
+
+    int evictOldest(long mostBytes) {
+        return producers.removeOldest(mostBytes);
+    }
+
+    /// Says that no producer was seen later than now, whatever the times in loaded batches claim.
+    public void loadedAt(long nowMs) {
+        producers.values().forEach(entry -> entry.seenMs = Math.min(entry.seenMs, nowMs));
+    }
+
+    public boolean knows(long producerId) {
+        return producers.get(producerId) != null;
     }
 
     static boolean expired(ProducerEntry entry, long nowMs, long expirationMs) {
@@ -253,7 +289,7 @@ public final class ProducerStates {
     }
 
     public boolean isEmpty() {
-        return producers.isEmpty();
+        return producers.size() == 0;
     }
 
     /// How many transactions are open.
@@ -272,11 +308,17 @@ public final class ProducerStates {
     /// What each producer wrote last, by its id.
     public Map<Long, LastBatch> lastBatches() {
         var last = new HashMap<Long, LastBatch>();
-        producers.forEach((id, entry) -> {
+        producers.values().forEach(entry -> {
             int count = entry.batchCount();
-            last.put(id, new LastBatch(count == 0 ? -1 : entry.lastOffset(count - 1), entry.producerEpoch));
+            last.put(
+                    entry.producerId,
+                    new LastBatch(count == 0 ? -1 : entry.lastOffset(count - 1), entry.producerEpoch));
         });
         return last;
+    }
+
+    ProducerTable table() {
+        return producers;
     }
 
     Collection<ProducerEntry> entries() {
@@ -285,7 +327,8 @@ public final class ProducerStates {
 
     /// Adds a producer as a snapshot remembered it.
     void restore(ProducerEntry entry) {
-        producers.put(entry.producerId, entry);
+        entry.seenMs = Math.max(0, entry.lastTimestamp);
+        producers.add(entry);
         if (entry.currentTxnFirstOffset != ProducerEntry.NO_TRANSACTION) {
             ongoing.put(entry.currentTxnFirstOffset, entry.producerId);
         }

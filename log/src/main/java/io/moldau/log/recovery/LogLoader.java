@@ -3,6 +3,7 @@ package io.moldau.log.recovery;
 import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
@@ -49,6 +50,7 @@ public final class LogLoader {
     private long bytesCut;
     private boolean namesChanged;
     private boolean abortedAreKnown;
+    private ProducerMemory producerMemory = ProducerMemory.unlimited();
 
     public LogLoader(
             LogStorage storage,
@@ -67,6 +69,12 @@ public final class LogLoader {
         this.indexIntervalBytes = indexIntervalBytes;
         this.producerIdExpirationMs = producerIdExpirationMs;
         this.nowMs = nowMs;
+    }
+
+    /// Keeps no more producers than fit.
+    public LogLoader within(ProducerMemory memory) {
+        producerMemory = memory;
+        return this;
     }
 
     /// About how much [#load] is going to read of a log that is not clean, by the sizes of its
@@ -493,7 +501,8 @@ public final class LogLoader {
         // What the file says of the part that is checked may be older than a truncation.
         var epochs = knownEpochs == null ? epochsFromBatches(sound, position) : knownEpochs.truncateFromEnd(offset);
         long rebuiltFrom = abortedAreKnown ? offset : segments.getFirst().baseOffset();
-        var producers = new ProducerRecovery(storage, directory, topicId, partition, segments, snapshots)
+        var producers = new ProducerRecovery(
+                        storage, directory, topicId, partition, segments, snapshots, producerMemory)
                 .begin(logStartOffset(), rebuiltFrom, nowMs, producerIdExpirationMs);
         if (!abortedAreKnown) {
             for (var segment : segments) {

@@ -1,6 +1,7 @@
 package io.moldau.log.recovery;
 
 import io.moldau.common.Uuid;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.LogSegment;
@@ -29,6 +30,7 @@ public final class ProducerRecovery {
     private final int partition;
     private final List<LogSegment> segments;
     private final NavigableSet<Long> snapshots;
+    private final ProducerMemory memory;
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(4096);
     private final BatchScan scan = new BatchScan();
 
@@ -40,6 +42,19 @@ public final class ProducerRecovery {
             int partition,
             List<LogSegment> segments,
             NavigableSet<Long> snapshots) {
+        this(storage, directory, topicId, partition, segments, snapshots, ProducerMemory.unlimited());
+    }
+
+    /// @param memory which the states have to fit into
+    public ProducerRecovery(
+            LogStorage storage,
+            Path directory,
+            Uuid topicId,
+            int partition,
+            List<LogSegment> segments,
+            NavigableSet<Long> snapshots,
+            ProducerMemory memory) {
+        this.memory = memory;
         this.topicId = topicId;
         this.partition = partition;
         this.storage = storage;
@@ -67,14 +82,14 @@ public final class ProducerRecovery {
         for (var offset = snapshots.floor(rebuiltFrom); offset != null; offset = snapshots.lower(offset)) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
             var content = storage.readAll(path);
-            var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs);
+            var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
             if (parsed.isPresent() && isOwn(content, offset)) {
-                return new Replay(parsed.get(), offset, rebuiltFrom);
+                return new Replay(parsed.get(), offset, rebuiltFrom, nowMs);
             }
             LOG.warn("Removing a producer snapshot that is damaged or not that of this log file={}", path);
             delete(offset);
         }
-        return new Replay(new ProducerStates(), logStartOffset, rebuiltFrom);
+        return new Replay(new ProducerStates(), logStartOffset, rebuiltFrom, nowMs);
     }
 
     /// States that follow the batches from an offset on, which have to be given in their order.
@@ -84,7 +99,11 @@ public final class ProducerRecovery {
         private final long fromOffset;
         private final long rebuiltFrom;
 
-        private Replay(ProducerStates states, long fromOffset, long rebuiltFrom) {
+        private final long nowMs;
+        private long nextFit;
+
+        private Replay(ProducerStates states, long fromOffset, long rebuiltFrom, long nowMs) {
+            this.nowMs = nowMs;
             this.states = states;
             this.fromOffset = fromOffset;
             this.rebuiltFrom = rebuiltFrom;
@@ -126,6 +145,9 @@ public final class ProducerRecovery {
                 if (completed != null && completed.aborted() && completed.lastOffset() >= rebuiltFrom) {
                     segment.addAborted(completed, states.lastStableOffsetAfter(completed));
                 }
+                if (states.bytes() > nextFit) {
+                    nextFit = memory.fitLoading(states, nowMs);
+                }
             } catch (MalformedMessageException e) {
                 throw new CorruptLogException("The control batch at offset " + batch.baseOffset() + " of '"
                         + segment.path() + "' cannot be read: " + e.getMessage());
@@ -138,6 +160,8 @@ public final class ProducerRecovery {
                 delete(behindEnd);
             }
             removeStray();
+            memory.fitLoading(states, nowMs);
+            states.loadedAt(nowMs);
             return states;
         }
     }
@@ -157,7 +181,7 @@ public final class ProducerRecovery {
         for (long offset : snapshots) {
             var path = SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT);
             var content = storage.readAll(path);
-            if (ProducerSnapshot.entries(content).isEmpty()) {
+            if (!ProducerSnapshot.isIntact(content)) {
                 continue;
             }
             var owner = ProducerSnapshot.owner(content);

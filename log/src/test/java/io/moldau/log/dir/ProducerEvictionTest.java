@@ -1,0 +1,141 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.Errors;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
+import io.moldau.log.AppendOutcome;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ProducerEvictionTest {
+    private static final long MIN_IDLE_MS = 60_000;
+    /// Its share holds 561 producers with one batch.
+    private static final long SMALL_HEAP = 1 << 20;
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
+    private MemoryShare share = MemoryShare.unlimited(MemoryUse.PRODUCER_STATES);
+
+    private LogDirs open(long heapBytes) throws IOException {
+        var budget = new MemoryBudget(heapBytes, heapBytes);
+        share = budget.share(MemoryUse.PRODUCER_STATES);
+        var config = LogDirsConfig.defaults(new Random(1)).withMemory(budget, MIN_IDLE_MS);
+        return LogDirs.open(List.of(Path.of("/data")), storage, time, config, LogMetrics.NONE);
+    }
+
+    private static PartitionLog log(LogDirs dirs, int number) {
+        return dirs.getOrCreate(
+                new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", number)), LogConfig.DEFAULTS);
+    }
+
+    /// With a time that makes the producer look idle to anybody who believes it.
+    private AppendOutcome append(PartitionLog log, long producerId, int sequence, boolean transactional) {
+        var batch = new BatchBuilder()
+                .producer(producerId, (short) 0, sequence)
+                .transactional(transactional)
+                .append(time.milliseconds() - (producerId == 0 ? 10 * MIN_IDLE_MS : 0), null, new byte[1])
+                .build();
+        return log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+    }
+
+    private void pass(LogDirs dirs, long ms) {
+        time.advanceMillis(ms);
+        dirs.runMaintenance(time.milliseconds());
+    }
+
+    @Test
+    void newProducersAreRefusedUntilOthersHaveBeenIdleLongEnough() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            var log = log(dirs, 0);
+            append(log, 1, 0, true);
+            int id = 2;
+            append(log, 0, 0, false);
+            while (append(log(dirs, id % 2), id, 0, false) instanceof AppendOutcome.Appended) {
+                assertThat(++id).isLessThan(1000);
+            }
+            assertThat(share.used() / id).isLessThanOrEqualTo(150);
+            pass(dirs, MIN_IDLE_MS / 2);
+            assertThat(append(log, id, 0, false)).isInstanceOfSatisfying(AppendOutcome.Rejected.class, it -> {
+                assertThat(it.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+                assertThat(it.message()).contains("producer states", "MOLDAU_HEAP");
+            });
+            assertThat(append(log, 0, 0, false)).isInstanceOf(AppendOutcome.Duplicate.class);
+            assertThat(append(log, 0, 1, false)).isInstanceOf(AppendOutcome.Appended.class);
+
+            pass(dirs, MIN_IDLE_MS / 2);
+            assertThat(share.evictions()).isPositive();
+            assertThat(append(log, id, 0, false)).isInstanceOf(AppendOutcome.Appended.class);
+            assertThat(append(log, 0, 1, false)).as("not idle").isInstanceOf(AppendOutcome.Duplicate.class);
+            assertThat(log.openTransactions()).isEqualTo(1);
+            assertThat(log.mayKnowProducer(1)).as("in a transaction").isTrue();
+        }
+        assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void theLongestIdleGoFirst() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            for (int id = 1; id <= 500; id++) {
+                append(log(dirs, id % 2), id, 0, false);
+                if (id % 125 == 0) {
+                    pass(dirs, 2 * MIN_IDLE_MS);
+                }
+            }
+            assertThat(share.evictions()).isEqualTo(125);
+            assertThat(log(dirs, 1).mayKnowProducer(125)).isFalse();
+            assertThat(log(dirs, 0).mayKnowProducer(126)).isTrue();
+        }
+    }
+
+    @Test
+    void knownProducersThatOutgrowTheShareAreEvictedAsALastResort() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            for (int id = 1; id <= 500; id++) {
+                append(log(dirs, 0), id, 0, false);
+            }
+            for (int id = 1; id <= 500; id++) {
+                for (int sequence = 1; sequence < 5; sequence++) {
+                    append(log(dirs, 0), id, sequence, false);
+                }
+                pass(dirs, 10);
+                assertThat(share.used()).isLessThanOrEqualTo(share.limit() * 5 / 4);
+            }
+            assertThat(share.evictions()).isPositive();
+        }
+    }
+
+    @Test
+    void aLogWithTenTimesTooManyProducersOpensWithTheNewest() throws IOException {
+        int producers = 6000;
+        try (var dirs = open(1L << 30)) {
+            for (int id = 1; id <= producers; id++) {
+                append(log(dirs, 0), id, 0, false);
+            }
+        }
+        for (boolean withSnapshot : List.of(true, false)) {
+            if (!withSnapshot) {
+                storage.delete(Path.of("/data/t-0/%020d.snapshot".formatted(producers)));
+            }
+            try (var dirs = open(SMALL_HEAP)) {
+                assertThat(append(log(dirs, 0), producers, 0, false)).isInstanceOf(AppendOutcome.Duplicate.class);
+                assertThat(share.used()).isBetween(share.limit() / 2, share.limit() * 5 / 4);
+            }
+        }
+    }
+}
