@@ -121,11 +121,12 @@ final class BrokerRole {
                 services.storage(),
                 services.time(),
                 settings.logDirs(
-                        services.random(),
-                        () -> base.resolver()
-                                .ofBroker(
-                                        LogKeys.PRODUCER_ID_EXPIRATION_MS,
-                                        cache.image().configs())),
+                                services.random(),
+                                () -> base.resolver()
+                                        .ofBroker(
+                                                LogKeys.PRODUCER_ID_EXPIRATION_MS,
+                                                cache.image().configs()))
+                        .withMemory(services.memory(), config.get(MoldauKeys.PRODUCER_ID_MIN_IDLE_MS)),
                 services.meters().logs());
         this.memory = new PooledMemory(base.loops());
         this.incarnation = Uuid.random(services.random());
@@ -243,7 +244,8 @@ final class BrokerRole {
                 base.quotas(),
                 settings.connectionRates(base.resolver(), base.cache()::image, base.background()),
                 services.meters().requests(),
-                base.access().access());
+                base.access().access(),
+                base.networkMemory());
         follow(directories, server);
         base.closings().add("listeners", server);
         base.listeners().bind(server, false);

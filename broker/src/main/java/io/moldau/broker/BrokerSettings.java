@@ -101,13 +101,6 @@ final class BrokerSettings {
     }
 
     NetworkConfig network() {
-        long queued = config.get(NetworkKeys.QUEUED_MAX_REQUEST_BYTES);
-        long requestMemory = queued > 0
-                ? queued
-                : Math.clamp(
-                        heapBytes / 4,
-                        NetworkConfig.DEFAULTS.requestMemoryBytes() / 8,
-                        NetworkConfig.DEFAULTS.requestMemoryBytes());
         return new NetworkConfig(
                 config.isSet(NetworkKeys.NUM_NETWORK_THREADS) ? config.get(NetworkKeys.NUM_NETWORK_THREADS) : 0,
                 config.get(NetworkKeys.MAX_CONNECTIONS),
@@ -115,7 +108,8 @@ final class BrokerSettings {
                 AddressLimits.parse(config.get(NetworkKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)),
                 config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
                 config.get(NetworkKeys.SOCKET_REQUEST_MAX_BYTES),
-                requestMemory,
+                // The node's servers draw on its memory budget instead.
+                NetworkConfig.DEFAULTS.requestMemoryBytes(),
                 NetworkConfig.DEFAULTS.maxRequestsInFlight(),
                 NetworkConfig.DEFAULTS.maxPendingResponseBytes(),
                 // Left to the kernel unless somebody insists: a fixed size switches its tuning off and costs

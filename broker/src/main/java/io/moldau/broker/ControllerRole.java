@@ -161,7 +161,8 @@ final class ControllerRole implements AutoCloseable {
                 // Voters and brokers come here; they must not be kept waiting.
                 ConnectionRates.unlimited(),
                 services.meters().requests(),
-                base.access().access());
+                base.access().access(),
+                base.networkMemory());
     }
 
     /// Messages of voters that come before this one has started find nobody: their senders ask again.

@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
@@ -13,6 +14,8 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.space.DirectorySpace;
 import java.io.IOException;
@@ -64,7 +67,9 @@ public final class Node implements AutoCloseable {
 
     private Node(NodeConfig config, NodeServices services) {
         this.config = config;
-        this.services = services;
+        long queuedBytes = config.get(NetworkKeys.QUEUED_MAX_REQUEST_BYTES);
+        this.services =
+                queuedBytes > 0 ? services.withMemory(services.memory().withRequestBytes(queuedBytes)) : services;
         this.settings = new BrokerSettings(config, services.memory().heapBytes());
         this.access = closings.opened("audit trail", new AccessControl(config, services));
     }
@@ -310,6 +315,11 @@ public final class Node implements AutoCloseable {
         return running().base().listeners().connectionCount();
     }
 
+    /// The shares of what clients can grow.
+    public MemoryBudget memory() {
+        return services.memory();
+    }
+
     /// This node, for those who watch it.
     public NodeView view() {
         Running parts = running();
@@ -333,7 +343,9 @@ public final class Node implements AutoCloseable {
                 () -> controller == null ? null : controller.quorum(),
                 base.spaces()::all,
                 () -> base.loops()
-                        .state(base.listeners().servers(), base.network().requestMemoryBytes()),
+                        .state(
+                                base.listeners().servers(),
+                                services.memory().share(MemoryUse.REQUESTS).limit()),
                 base.tls()::states,
                 () -> parts.ready().isDone()
                         && !parts.ready().isCompletedExceptionally()

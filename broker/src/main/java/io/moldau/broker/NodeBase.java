@@ -8,6 +8,7 @@ import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
 import io.moldau.broker.net.NetworkConfig;
+import io.moldau.broker.net.NetworkMemory;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
@@ -27,6 +28,7 @@ record NodeBase(
         ThreadPoolExecutor background,
         NetworkConfig network,
         EventLoops loops,
+        NetworkMemory networkMemory,
         NodeTls tls,
         NodePeers peers,
         NodeListeners listeners,
@@ -92,6 +94,7 @@ record NodeBase(
                 background,
                 network,
                 loops,
+                new NetworkMemory(services.memory(), loops::pooledBytes),
                 tls,
                 peers,
                 new NodeListeners(config, settings, tls),

@@ -3,15 +3,19 @@ package io.moldau.broker.net;
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.request.RequestMetrics.Closed;
+import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.sasl.Identity;
 import io.moldau.broker.sasl.LoginState;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
+import io.moldau.wire.protocol.SizeCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.internal.OutOfDirectMemoryError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +26,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// One connection: has frames cut ([FrameReceiver]), each request served on this very thread ([RequestDispatcher]),
 /// and answers sent in order ([ResponseSender]). Decides when to read, when to send and when to end.
@@ -36,8 +41,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// Answers are sent when a burst ends, or when there are this many bytes of them.
     private static final int FLUSH_BYTES = 256 * 1024;
 
-    private static final long STALL_SECONDS = 10;
-    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+    /// How often a connection that waits for memory tries again while less than half is free.
+    private static final long MEMORY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// Heartbeats and votes are smaller, and never wait for memory.
+    private static final int SMALL_NODE_FRAME_BYTES = 4096;
+
+    /// Heap for each byte that a response will have on the wire.
+    private static final int RESPONSE_WEIGHT = 6;
 
     private final ConnectionSurroundings shared;
     private final String listenerName;
@@ -45,7 +56,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final LoginState login;
     private final ConnectionClient client;
     private final ConnectionMemory memory;
+    private final DecodedMemory decoded;
     private final FrameReceiver frames;
+    private final Runnable whenReleased = this::memoryReleased;
     private final ResponseSequencer<ServerRequest> sequencer = new ResponseSequencer<>();
     private final RequestDispatcher requests;
 
@@ -53,7 +66,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable ResponseSender responses;
     private @Nullable Deadlines deadlines;
     private @Nullable Deadline idleness;
-    private @Nullable Deadline stallWatch;
+    private @Nullable ConnectionStalls stalls;
     private @Nullable Deadline loginWatch;
 
     private long lastActivityNanos;
@@ -62,7 +75,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean draining;
     private boolean inBurst;
     private boolean paused;
-    private boolean waitsForMemory;
+    private boolean poolsChosen;
+    /// Set while parsing waits for memory.
+    private @Nullable Deadline memoryRetry;
+
+    private @Nullable RequestMemory awaitedPool;
+    private long responsesSent;
     private boolean flushPosted;
 
     /// Until when a quota keeps this side from reading; 0 if none does.
@@ -81,14 +99,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.listenerName = listenerName;
         this.login = login;
         this.client = new ConnectionClient(listenerName, login, shared.access());
-        this.memory = new ConnectionMemory(shared.memory(), shared.strangers(), login.isStranger());
+        this.memory = new ConnectionMemory(shared.memory(), login.isStranger());
+        this.decoded = new DecodedMemory(memory);
         this.frames = new FrameReceiver(receive, memory, shared.config());
-        this.requests = new RequestDispatcher(this, client, memory, sequencer, shared);
+        this.requests = new RequestDispatcher(this, client, memory, decoded, sequencer, shared);
     }
 
     /// Who speaks here.
     ConnectionClient client() {
         return client;
+    }
+
+    ConnectionMemory memory() {
+        return memory;
     }
 
     /// From the next request on the client is this principal, by its certificate. On the event loop.
@@ -142,12 +165,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return of;
     }
 
+    /// Made when first needed: most connections never hold memory that others could wait for.
+    private ConnectionStalls stalls() {
+        if (stalls == null) {
+            stalls = new ConnectionStalls(this, frames, decoded, responses(), sequencer, shared.memory().unsent);
+        }
+        return stalls;
+    }
+
+    long responsesSent() {
+        return responsesSent;
+    }
+
+    boolean isThrottled() {
+        return throttle != null;
+    }
+
     // --- life ---
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        responses = new ResponseSender(ctx, shared.metrics(), shared.unsent(), this::resume);
+        responses = new ResponseSender(ctx, shared.metrics(), shared.memory().unsent, this::resume);
     }
 
     @Override
@@ -205,11 +244,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void drop(Closed cause, String reason) {
+    /// A lack of memory is the operator's business; anything else is the client's.
+    private Level levelOf(Closed cause) {
+        return cause == Closed.MEMORY && shared.memory().mayWarn(deadlines().nowNanos()) ? Level.WARN : Level.DEBUG;
+    }
+
+    void drop(Closed cause, String reason) {
         if (closed) {
             return;
         }
-        LOG.debug("Closing connection listener={} peer={}: {}", listenerName, client.address(), reason);
+        LOG.atLevel(levelOf(cause))
+                .log("Closing connection listener={} peer={}: {}", listenerName, client.address(), reason);
         shared.metrics().connectionDropped(listenerName, cause);
         tearDown();
         attached().close();
@@ -229,7 +274,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// The peer sent what cannot be served: nothing more is read, and the connection closes once the requests
     /// before are answered.
     private void refuse(Closed cause, String reason) {
-        LOG.debug("Refusing a frame listener={} peer={}: {}", listenerName, client.address(), reason);
+        LOG.atLevel(levelOf(cause))
+                .log("Refusing a frame listener={} peer={}: {}", listenerName, client.address(), reason);
         shared.metrics().connectionDropped(listenerName, cause);
         draining = true;
         pause();
@@ -269,9 +315,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (idleness != null) {
             idleness.cancel();
         }
-        if (stallWatch != null) {
-            stallWatch.cancel();
+        if (stalls != null) {
+            stalls.stop();
         }
+        if (memoryRetry != null) {
+            memoryRetry.cancel();
+        }
+        stopAwaitingMemory();
         if (loginWatch != null) {
             loginWatch.cancel();
         }
@@ -285,7 +335,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         frames.close();
         ServerRequest request;
         while ((request = sequencer.poll()) != null) {
-            memory.release(request.bytes());
+            release(request);
             ResponseEncoder.release(request.response(), request.apiVersion());
             request.dropResponse();
             request.giveUpWaiting();
@@ -359,8 +409,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// Serves the whole frames that have come. Stops early at a bound.
     private void parse() {
         while (!closed && !draining) {
-            if (memory.isStrangers() && !login.isStranger() && reservesNothing()) {
-                memory.leaveStrangers();
+            if (!poolsChosen) {
+                choosePools();
             }
             if (throttle != null && frames.hasUnparsed()) {
                 pause(); // a frame that has only begun waits too, and so reserves no memory
@@ -368,15 +418,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             }
             switch (frames.next(requests.leastBytes())) {
                 case INCOMPLETE -> {
-                    watchStall();
+                    if (frames.hasReserved()) {
+                        stalls().watchFrames();
+                    }
                     return;
                 }
                 case NO_MEMORY -> {
-                    awaitMemory();
+                    awaitMemory(memory.frames());
                     return;
                 }
                 case BAD_LENGTH -> {
-                    refuse(Closed.BAD_FRAME, frames.complaint());
+                    refuse(frames.exceedsMemory() ? Closed.MEMORY : Closed.BAD_FRAME, frames.complaint());
                     return;
                 }
                 case FRAME -> {
@@ -384,57 +436,63 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                         pause();
                         return;
                     }
-                    if (!memory.tryReserve(frames.length())) {
-                        awaitMemory();
+                    if (!serveNext()) {
                         return;
                     }
-                    serveNext();
                 }
             }
         }
     }
 
-    private boolean reservesNothing() {
-        return sequencer.open() == 0 && frames.unfinished() == null;
-    }
-
-    private void serveNext() {
-        int length = frames.length();
-        ByteBuf buffer = frames.take();
-        var refusal = requests.serve(buffer, buffer.readerIndex() - length, length, lastActivityNanos);
-        if (refusal == null) {
+    /// A connection changes its pools only while it has nothing reserved in them.
+    private void choosePools() {
+        if (sequencer.open() > 0 || frames.hasReserved() || login.isStranger()) {
             return;
         }
-        if (refusal.atOnce()) {
+        memory.leaveStrangers();
+        if (frames.hasUnparsed()) {
+            poolsChosen = true;
+            if (frames.claimsNode() && client.rights().mayCluster(AclOperation.CLUSTER_ACTION)) {
+                memory.joinNodes();
+            }
+        }
+    }
+
+    /// Whether the frame's bytes count while its request is open. Most requests are done with them once they are
+    /// decoded, and so need not wait behind producers.
+    private boolean keepsFrame() {
+        short key = frames.apiKey();
+        if (key == ApiKey.PRODUCE.id() || memory.isStrangers()) {
+            return true;
+        }
+        return shared.nodeRequests().serves(key) && !(memory.isNodes() && frames.length() <= SMALL_NODE_FRAME_BYTES);
+    }
+
+    /// @return false if the frame has to wait for memory
+    private boolean serveNext() {
+        int length = frames.length();
+        boolean keeps = keepsFrame();
+        if (keeps && !frames.tryKeep()) {
+            awaitMemory(memory.frames());
+            return false;
+        }
+        ByteBuf buffer = frames.take();
+        var refusal =
+                requests.serve(buffer, buffer.readerIndex() - length, length, keeps ? length : 0, lastActivityNanos);
+        if (refusal == null) {
+            if (decoded.reserved() > 0) {
+                stalls().watchDecoded();
+            }
+        } else if (refusal.equals(RequestDispatcher.NO_MEMORY_YET)) {
+            frames.putBack();
+            awaitMemory(memory.decoded());
+            return false;
+        } else if (refusal.atOnce()) {
             drop(refusal.cause(), refusal.reason());
         } else {
             refuse(refusal.cause(), refusal.reason());
         }
-    }
-
-    private void watchStall() {
-        ByteBuf frame = frames.unfinished();
-        if (frame != null && stallWatch == null) {
-            watchStall(frame, frame.writerIndex());
-        }
-    }
-
-    /// A peer that begins a frame and does not go on holds memory that others wait for: then its connection goes.
-    private void watchStall(ByteBuf frame, int received) {
-        stallWatch = deadlines().after(STALL_NANOS, () -> {
-            stallWatch = null;
-            ByteBuf now = frames.unfinished();
-            if (now == null) {
-                return;
-            }
-            if (now == frame && now.writerIndex() == received && throttle == null && memory.isContended()) {
-                drop(
-                        Closed.STALLED,
-                        "no byte of a frame that has begun for " + STALL_SECONDS + " s, and memory is short");
-            } else {
-                watchStall(now, now.writerIndex());
-            }
-        });
+        return true;
     }
 
     private boolean mustPause() {
@@ -443,19 +501,45 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 || sequencer.open()
                         >= (memory.isStrangers() ? 1 : shared.config().maxRequestsInFlight())
                 || !attached().channel().isWritable()
-                || (responses().isPeerBehind() && shared.unsent().isOver());
+                || (responses().isPeerBehind() && shared.memory().unsent.isOver());
     }
 
-    /// The memory for requests is used up; parsing goes on when some is free.
-    private void awaitMemory() {
-        if (!waitsForMemory) {
-            waitsForMemory = true;
-            memory.whenReleased(() -> executor().execute(() -> {
-                waitsForMemory = false;
-                resume();
-            }));
+    /// The pool is used up; parsing goes on when some of it is free.
+    private void awaitMemory(RequestMemory pool) {
+        if (memoryRetry == null) {
+            memoryRetry = deadlines().after(MEMORY_RETRY_NANOS, this::retryMemory);
+        }
+        if (!pool.equals(awaitedPool)) {
+            stopAwaitingMemory();
+            awaitedPool = pool;
+            pool.whenReleased(whenReleased);
         }
         pause();
+    }
+
+    private void memoryReleased() {
+        executor().execute(() -> {
+            stopAwaitingMemory();
+            retryMemory();
+        });
+    }
+
+    private void retryMemory() {
+        if (memoryRetry != null) {
+            memoryRetry.cancel();
+            memoryRetry = null;
+        }
+        resume();
+        if (memoryRetry == null) {
+            stopAwaitingMemory();
+        }
+    }
+
+    private void stopAwaitingMemory() {
+        if (awaitedPool != null) {
+            awaitedPool.stopWaiting(whenReleased);
+            awaitedPool = null;
+        }
     }
 
     private void pause() {
@@ -467,7 +551,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void resume() {
-        if (!paused || closed || draining || waitsForMemory || mustPause()) {
+        if (!paused || closed || draining || memoryRetry != null || mustPause()) {
             return;
         }
         paused = false;
@@ -526,6 +610,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (closed) {
             return;
         }
+        countWaitingResponse(request);
         if (!inBurst && !flushPosted) {
             // Whatever else completes in this round of the event loop leaves in the same flush.
             flushPosted = true;
@@ -540,8 +625,50 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// A response behind a long poll stays on the heap, and a small request may have asked for a large one. Those of
+    /// Produce and the fetches are covered by the cost of their requests.
+    private void countWaitingResponse(ServerRequest request) {
+        Message response = request.response();
+        ApiKey api = request.api();
+        if (response == null
+                || api == null
+                || api == ApiKey.PRODUCE
+                || api == ApiKey.FETCH
+                || api == ApiKey.SHARE_FETCH
+                || !RequestRouter.isVersionKnown(api, request.apiVersion())) {
+            return;
+        }
+        var size = new SizeCounter();
+        try {
+            response.write(size, request.apiVersion());
+        } catch (RuntimeException e) {
+            cannotSend(request, e);
+            return;
+        }
+        long bytes = (long) size.size() * RESPONSE_WEIGHT;
+        request.addDecodedBytes(bytes);
+        decoded.hold(bytes);
+        stalls().watchDecoded();
+    }
+
+    private void release(ServerRequest request) {
+        request.releaseFrame();
+        decoded.release(request.takeDecodedBytes());
+    }
+
+    private void cannotSend(ServerRequest request, Throwable cause) {
+        LOG.error(
+                "Response cannot be sent apiKey={} version={} peer={}",
+                request.api(),
+                request.apiVersion(),
+                client.address(),
+                cause);
+        drop(Closed.ERROR, "response of " + request.api() + " cannot be sent: " + cause);
+    }
+
     private void send(ServerRequest request) {
-        memory.release(request.bytes());
+        release(request);
+        responsesSent++;
         String reason = request.disconnectReason();
         if (reason != null) {
             flush();
@@ -560,14 +687,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (response != null) {
             try {
                 bytes = responses().add(request, response);
+            } catch (ResponseEncoder.TooLarge | OutOfDirectMemoryError e) {
+                shared.memory().unsent.share().refuse();
+                drop(
+                        Closed.MEMORY,
+                        "the response of " + api + " does not fit into direct memory (" + e.getMessage()
+                                + "). Ask for less, or restart the node with a larger MOLDAU_HEAP");
+                return;
             } catch (RuntimeException | IOException e) {
-                LOG.error(
-                        "Response cannot be sent apiKey={} version={} peer={}",
-                        api,
-                        request.apiVersion(),
-                        client.address(),
-                        e);
-                drop(Closed.ERROR, "response of " + api + " cannot be sent: " + e);
+                cannotSend(request, e);
                 return;
             }
             request.dropResponse();
@@ -593,8 +721,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void flush() {
-        if (responses().flush()) {
-            lastActivityNanos = deadlines().nowNanos();
+        if (!responses().flush()) {
+            return;
+        }
+        lastActivityNanos = deadlines().nowNanos();
+        if (closed || !responses().isPeerBehind()) {
+            return;
+        }
+        if (shared.memory().unsent.isExhausted() && !memory.isNodes()) {
+            drop(Closed.MEMORY, shared.memory().unsent.share().refuse());
+        } else {
+            stalls().watchResponses();
         }
     }
 }

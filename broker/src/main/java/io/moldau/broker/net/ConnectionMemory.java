@@ -1,42 +1,66 @@
 package io.moldau.broker.net;
 
-/// The budget that the requests of one connection count in: that of strangers until a login is done and answered, and
-/// everybody's from then on. Owned by the connection's event loop.
+/// The pools that the requests of one connection count in: that of unauthenticated peers until its login is done,
+/// then those of clients, or those of nodes. Owned by the connection's event loop, except for [#release].
 final class ConnectionMemory {
+    private final NetworkMemory network;
+    private NetworkMemory.Pools pools;
+    private boolean stranger;
 
-    private final RequestMemory everybodys;
-    private RequestMemory current;
-
-    ConnectionMemory(RequestMemory everybodys, RequestMemory strangers, boolean isStranger) {
-        this.everybodys = everybodys;
-        this.current = isStranger ? strangers : everybodys;
+    ConnectionMemory(NetworkMemory network, boolean isStranger) {
+        this.network = network;
+        this.pools = network.clients;
+        this.stranger = isStranger;
     }
 
     /// Whether nobody has logged in yet, so that there is less of everything.
     boolean isStrangers() {
-        return current != everybodys;
+        return stranger;
     }
 
     /// To be called when nothing is reserved.
     void leaveStrangers() {
-        current = everybodys;
+        stranger = false;
+    }
+
+    boolean isNodes() {
+        return pools.equals(network.nodes);
+    }
+
+    /// To be called when nothing is reserved.
+    void joinNodes() {
+        pools = network.nodes;
+    }
+
+    RequestMemory frames() {
+        return stranger ? network.unauthenticated : pools.frames();
+    }
+
+    RequestMemory decoded() {
+        return stranger ? network.unauthenticated : pools.decoded();
+    }
+
+    /// The most that one request may decode to.
+    long largestDecodedBytes() {
+        return stranger
+                ? Math.min(
+                                network.unauthenticated.limit(),
+                                network.clients.decoded().limit())
+                        / 2
+                : network.clients.decoded().limit();
+    }
+
+    long largestFrameBytes() {
+        return network.largestFrameBytes;
     }
 
     boolean tryReserve(long bytes) {
-        return current.tryReserve(bytes);
+        return frames().tryReserve(bytes);
     }
 
     void release(long bytes) {
-        current.release(bytes);
-    }
-
-    /// Asks to be called once there may be room again; from any thread, perhaps at once.
-    void whenReleased(Runnable resume) {
-        current.whenReleased(resume);
-    }
-
-    /// Whether connections wait for memory.
-    boolean isContended() {
-        return current.isContended();
+        if (bytes > 0) {
+            frames().release(bytes);
+        }
     }
 }

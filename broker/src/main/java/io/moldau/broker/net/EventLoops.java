@@ -22,12 +22,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// The network threads of a node, one per core unless told otherwise, and their deadlines.
+/// The network threads of a node, by default one per core, and their deadlines.
 ///
 /// They run on Linux's epoll where its native library loads, else on the JDK's selector. Accepting, reading,
 /// serving and answering all happen on them.
@@ -47,10 +49,15 @@ public final class EventLoops implements AutoCloseable {
     private final Map<EventExecutor, LoopDeadlines> deadlines;
     private final PooledByteBufAllocator allocator;
 
-    /// @param threads 0 means one per core
+    /// An arena takes a whole chunk with its first buffer, and keeps it. Idle ones may take this part of direct memory.
+    private static final int ARENAS_PART = 8;
+
+    private static final int LOOPS_PER_ARENA = 2;
+
+    /// @param threads 0 means one per core, as far as direct memory allows
     public EventLoops(int threads, Time time) {
         this.time = time;
-        int count = threads > 0 ? threads : Runtime.getRuntime().availableProcessors();
+        int count = threads > 0 ? threads : defaultLoops(Runtime.getRuntime().availableProcessors(), maxDirectMemory());
         this.epoll = Epoll.isAvailable();
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("moldau-network", true), io);
@@ -59,8 +66,16 @@ public final class EventLoops implements AutoCloseable {
             ofLoop.put(executor, new LoopDeadlines((EventLoop) executor, time));
         }
         this.deadlines = ofLoop;
-        this.allocator =
-                new PooledByteBufAllocator(true, 1, count, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE, NORMAL_CACHE, true, 0);
+        this.allocator = new PooledByteBufAllocator(
+                true,
+                1,
+                Math.min(count, mostArenas(maxDirectMemory())),
+                PAGE_BYTES,
+                CHUNK_ORDER,
+                SMALL_CACHE,
+                NORMAL_CACHE,
+                true,
+                0);
     }
 
     /// The most direct memory that this process may allocate.
@@ -68,7 +83,20 @@ public final class EventLoops implements AutoCloseable {
         return PlatformDependent.maxDirectMemory();
     }
 
-    /// Direct memory in as many arenas as there are loops.
+    static int mostArenas(long directBytes) {
+        return Math.clamp(directBytes / ARENAS_PART / (PAGE_BYTES << CHUNK_ORDER), 1, Short.MAX_VALUE);
+    }
+
+    static int defaultLoops(int processors, long directBytes) {
+        return Math.min(processors, LOOPS_PER_ARENA * mostArenas(directBytes));
+    }
+
+    /// The direct memory that the pool has taken from the system.
+    public long pooledBytes() {
+        return allocator.metric().usedDirectMemory();
+    }
+
+    /// Pooled direct memory.
     public ByteBufAllocator allocator() {
         return allocator;
     }
@@ -78,15 +106,18 @@ public final class EventLoops implements AutoCloseable {
         int connections = 0;
         long requestBytes = 0;
         long unsentBytes = 0;
+        Set<NetworkMemory> memories = new HashSet<>();
         for (NettyServer server : servers) {
             connections += server.connectionCount();
-            requestBytes += server.requestMemoryUsed();
-            unsentBytes += server.unsentBytes();
+            if (memories.add(server.memory())) {
+                requestBytes += server.requestMemoryUsed();
+                unsentBytes += server.unsentBytes();
+            }
         }
         return new NetworkState(
                 connections,
                 requestBytes,
-                requestBytesLimit * servers.size(),
+                requestBytesLimit * memories.size(),
                 unsentBytes,
                 allocator.metric().usedDirectMemory(),
                 PlatformDependent.usedDirectMemory());

@@ -26,8 +26,8 @@ final class FrameReceiver {
 
     static final int LENGTH_BYTES = 4;
 
-    /// A frame of this size is received into one buffer at once; a larger one grows by doubling as its bytes come,
-    /// so that a length alone cannot claim memory.
+    /// A frame of this size is received into one buffer at once; a larger one gets its full size when this much has
+    /// come, so that a length alone cannot claim more.
     private static final int EAGER_FRAME_BYTES = 4 * 1024 * 1024;
 
     /// A stranger's frame is received in smaller steps.
@@ -44,6 +44,10 @@ final class FrameReceiver {
     /// Bytes being served, or left over when a bound stopped that.
     private @Nullable ByteBuf unparsed;
 
+    /// Reserved for the buffer of the unfinished frame, also while that is the unparsed one.
+    private int reserved;
+    /// Buffers that were filled and given up, as a measure of progress.
+    private long buffersDone;
     /// Of the frame that was looked at last.
     private int length;
 
@@ -97,7 +101,6 @@ final class FrameReceiver {
         ByteBuf frame = Objects.requireNonNull(unfinished);
         unfinished = null;
         receive.continueInto(null);
-        memory.release(frame.capacity());
         return frame;
     }
 
@@ -150,31 +153,96 @@ final class FrameReceiver {
     }
 
     private int mostBytes() {
-        return memory.isStrangers() ? config.strangers().requestMaxBytes() : config.requestMaxBytes();
+        return memory.isStrangers()
+                ? config.strangers().requestMaxBytes()
+                : (int) Math.min(config.requestMaxBytes(), memory.largestFrameBytes());
     }
 
     /// Copies the beginning of a frame to a buffer of its own, which the next reads fill.
     private Next receiveRest(ByteBuf buffer, int needed) {
         int eager = memory.isStrangers() ? STRANGERS_EAGER_BYTES : EAGER_FRAME_BYTES;
-        int capacity = Math.min(needed, Math.max(eager, 2 * buffer.readableBytes()));
-        if (!memory.tryReserve(capacity)) {
+        boolean grows = buffer.readableBytes() >= eager;
+        int capacity =
+                grows && !memory.isStrangers() ? needed : Math.min(needed, Math.max(eager, 2 * buffer.readableBytes()));
+        if (!grows) {
+            releaseReserved();
+        }
+        // Frames that fill the share together and all have to grow would wait for each other: one at a time may
+        // exceed it.
+        RequestMemory pool = memory.frames();
+        if (!(grows ? pool.tryOverdraw(capacity, pool.limit() + reserved) : pool.tryReserve(capacity))) {
             return Next.NO_MEMORY;
         }
+        int before = reserved;
+        reserved += capacity;
         ByteBuf frame = buffer.alloc().directBuffer(capacity, capacity);
         frame.writeBytes(buffer);
         unfinished = frame;
         receive.continueInto(frame);
-        return parsed(buffer);
+        unparsed = null;
+        buffer.release();
+        reserved = capacity;
+        memory.release(before);
+        return Next.INCOMPLETE;
+    }
+
+    private void releaseReserved() {
+        if (reserved > 0) {
+            int bytes = reserved;
+            reserved = 0;
+            buffersDone++;
+            memory.release(bytes);
+        }
+    }
+
+    /// Whether memory is reserved for a frame that has not been served.
+    boolean hasReserved() {
+        return reserved > 0;
+    }
+
+    /// Changes with each frame, and with each 64 KiB of one: a trickle is no progress.
+    long progress() {
+        return (buffersDone << 16) + (unfinished == null ? 0 : unfinished.writerIndex() >> 16);
+    }
+
+    /// Whether the next frame says that it comes from another node.
+    boolean claimsNode() {
+        return unparsed != null && NodeFrames.claimsNode(unparsed);
+    }
+
+    /// The API key of the frame that [#next] has found, or -1 if it is too short for one.
+    short apiKey() {
+        ByteBuf buffer = Objects.requireNonNull(unparsed);
+        return length < Short.BYTES ? -1 : buffer.getShort(buffer.readerIndex() + LENGTH_BYTES);
+    }
+
+    /// Reserves the frame that [#next] has found for as long as its request needs it.
+    boolean tryKeep() {
+        if (reserved == 0) {
+            return memory.tryReserve(length);
+        }
+        memory.frames().reserve(length); // takes the place of the buffer's own reservation
+        return true;
     }
 
     private Next parsed(ByteBuf buffer) {
         unparsed = null;
         buffer.release();
+        releaseReserved();
         return Next.INCOMPLETE;
+    }
+
+    /// Whether the length that was looked at last is within the settings, and too large for this node's memory.
+    boolean exceedsMemory() {
+        return !memory.isStrangers() && length > mostBytes() && length <= config.requestMaxBytes();
     }
 
     /// What is wrong with the length that was looked at last.
     String complaint() {
+        if (exceedsMemory()) {
+            return "a frame of " + length + " bytes, and half of the node's direct memory is " + mostBytes()
+                    + ". Send smaller requests, or restart the node with a larger MOLDAU_HEAP";
+        }
         return "a frame of " + length + " bytes, "
                 + (memory.isStrangers() ? "sasl.server.max.receive.size" : "socket.request.max.bytes") + " is "
                 + mostBytes() + ForeignProtocol.hint(length);
@@ -194,11 +262,20 @@ final class FrameReceiver {
         return buffer;
     }
 
+    /// Takes back [#take]: the frame is to be served later.
+    void putBack() {
+        ByteBuf buffer = Objects.requireNonNull(unparsed);
+        buffer.readerIndex(buffer.readerIndex() - LENGTH_BYTES - length);
+    }
+
     /// Gives up what has not been parsed.
     void dropUnparsed() {
         if (unparsed != null) {
             unparsed.release();
             unparsed = null;
+        }
+        if (unfinished == null) {
+            releaseReserved();
         }
     }
 

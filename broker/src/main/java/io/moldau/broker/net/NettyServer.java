@@ -41,9 +41,6 @@ public final class NettyServer implements AutoCloseable {
 
     private static final long DRAIN_MS = 1000;
 
-    /// Strangers' requests may take this part of what everybody else's may, beside that.
-    private static final int STRANGERS_SHARE = 8;
-
     private final NetworkConfig config;
     private final EventLoops loops;
     private final ConnectionRates rates;
@@ -77,6 +74,29 @@ public final class NettyServer implements AutoCloseable {
             ConnectionRates rates,
             RequestMetrics metrics,
             Access access) {
+        this(
+                config,
+                loops,
+                router,
+                nodeRequests,
+                quotas,
+                rates,
+                metrics,
+                access,
+                NetworkMemory.of(config.requestMemoryBytes()));
+    }
+
+    /// @param memory shared with the node's other server
+    public NettyServer(
+            NetworkConfig config,
+            EventLoops loops,
+            RequestRouter router,
+            NodeRequestHandler nodeRequests,
+            ClientQuotas quotas,
+            ConnectionRates rates,
+            RequestMetrics metrics,
+            Access access,
+            NetworkMemory memory) {
         this.config = config;
         this.rates = rates;
         this.loops = loops;
@@ -84,9 +104,7 @@ public final class NettyServer implements AutoCloseable {
                 router,
                 nodeRequests,
                 metrics,
-                new RequestMemory(config.requestMemoryBytes()),
-                new RequestMemory(config.requestMemoryBytes() / STRANGERS_SHARE),
-                new UnsentMemory(config.requestMemoryBytes()),
+                memory,
                 new ConnectionLimits(
                         config.maxConnections(),
                         config.maxConnectionsPerIp(),
@@ -208,14 +226,14 @@ public final class NettyServer implements AutoCloseable {
         return shared.limits().total();
     }
 
-    /// Bytes of requests that are not answered yet.
+    /// Bytes of clients' frames that are being received or handled, also at servers that share this one's memory.
     public long requestMemoryUsed() {
-        return shared.memory().used();
+        return shared.memory().clients.frames().used();
     }
 
     /// Bytes of answers that peers have not taken yet, as of the last time each connection was written to.
     public long unsentBytes() {
-        return shared.unsent().bytes();
+        return shared.memory().unsent.bytes();
     }
 
     /// Closes every connection whose login rests on what is no more.
@@ -255,5 +273,9 @@ public final class NettyServer implements AutoCloseable {
         }
         connections.newCloseFuture().awaitUninterruptibly(DRAIN_MS);
         connections.close().awaitUninterruptibly();
+    }
+
+    NetworkMemory memory() {
+        return shared.memory();
     }
 }

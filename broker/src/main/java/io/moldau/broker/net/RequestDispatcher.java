@@ -1,8 +1,10 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.quota.ClientAllowances;
+import io.moldau.broker.request.ErrorResponses;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
+import io.moldau.broker.request.RequestCosts;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestMetrics.Closed;
 import io.moldau.broker.request.RequestRouter;
@@ -13,6 +15,7 @@ import io.moldau.common.Errors;
 import io.moldau.wire.netty.ByteBufReadable;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.Message;
 import io.moldau.wire.protocol.WireFormat;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -38,7 +41,11 @@ final class RequestDispatcher {
     /// @param atOnce whether it closes now; else what came before is answered first
     record Refusal(Closed cause, String reason, boolean atOnce) {}
 
+    /// The request cannot be decoded before others have released memory. Nothing has happened to it.
+    static final Refusal NO_MEMORY_YET = new Refusal(Closed.MEMORY, "no memory to decode the request", false);
+
     private final ConnectionHandler connection;
+    private final DecodedMemory decoded;
     private final ConnectionClient client;
     private final ConnectionMemory memory;
     private final ResponseSequencer<ServerRequest> sequencer;
@@ -52,16 +59,18 @@ final class RequestDispatcher {
     private @Nullable Runnable whenEnded;
 
     /// @param connection where the answers go
-    /// @param memory in which each frame is reserved until its request is answered, or refused here
+    /// @param memory in which frames are reserved
     RequestDispatcher(
             ConnectionHandler connection,
             ConnectionClient client,
             ConnectionMemory memory,
+            DecodedMemory decoded,
             ResponseSequencer<ServerRequest> sequencer,
             ConnectionSurroundings shared) {
         this.connection = connection;
         this.client = client;
         this.memory = memory;
+        this.decoded = decoded;
         this.sequencer = sequencer;
         this.router = shared.router();
         this.nodeRequests = shared.nodeRequests();
@@ -84,12 +93,13 @@ final class RequestDispatcher {
     /// Serves the frame of `length` bytes that begins at `start`.
     ///
     /// @param receivedNanos when its last byte came
+    /// @param reserved what was reserved for it; released here, or by its request
     /// @return null if the connection can go on
     @Nullable
-    Refusal serve(ByteBuf buffer, int start, int length, long receivedNanos) {
+    Refusal serve(ByteBuf buffer, int start, int length, int reserved, long receivedNanos) {
         LoginState login = client.login();
         if (login.takesBareMessages()) {
-            serveBareMessage(buffer, start, length, receivedNanos);
+            serveBareMessage(buffer, start, length, reserved, receivedNanos);
             return null;
         }
         short apiKey = buffer.getShort(start);
@@ -97,18 +107,18 @@ final class RequestDispatcher {
         ApiKey api = router.find(apiKey, apiVersion);
         LoginState.Verdict verdict = login.judge(api, receivedNanos);
         if (verdict != LoginState.Verdict.SERVE) {
-            memory.release(length);
+            memory.release(reserved);
             return verdict == LoginState.Verdict.EXPIRED
                     ? refusal(Closed.SESSION_ENDED, "API key " + apiKey + " after the end of the session")
                     : refusal(Closed.NOT_LOGGED_IN, "API key " + apiKey + " while a login is due");
         }
         if (api != null) {
-            return serve(api, apiVersion, buffer, start, length, receivedNanos);
+            return serve(api, apiVersion, buffer, start, length, reserved, receivedNanos);
         }
         if (apiVersion == 0 && nodeRequests.serves(apiKey)) {
-            return serveNode(buffer, start, length, receivedNanos);
+            return serveNode(buffer, start, length, reserved, receivedNanos);
         }
-        memory.release(length);
+        memory.release(reserved);
         return refusal(Closed.BAD_REQUEST, "API key " + apiKey + " version " + apiVersion + " is not served here");
     }
 
@@ -117,40 +127,54 @@ final class RequestDispatcher {
     }
 
     private @Nullable Refusal serve(
-            ApiKey api, short apiVersion, ByteBuf buffer, int start, int length, long receivedNanos) {
-        var body = new ByteBufReadable(buffer.slice(start, length));
+            ApiKey api, short apiVersion, ByteBuf buffer, int start, int length, int reserved, long receivedNanos) {
+        var body = new ByteBufReadable(buffer.slice(start, length), decoded);
         ServerRequest request = null;
         try {
+            decoded.begin(api);
             body.skip(Short.BYTES + Short.BYTES);
             int correlationId = body.readInt();
             String clientId = readClientId(buffer, start, body);
             if (api.requestHeaderVersion(apiVersion) >= 2) {
                 body.skipTaggedFields();
             }
-            request = new ServerRequest(connection, api, apiVersion, correlationId, clientId, receivedNanos, length);
             ClientAllowances allowances = quota.of(client.principal(), clientId);
+            long startedNanos =
+                    allowances.request() == null ? 0 : connection.deadlines().nowNanos();
+            Message message = RequestRouter.decode(api, apiVersion, body);
+            decoded.charge(RequestCosts.extraBytes(message));
+            request = new ServerRequest(
+                    connection, api, apiVersion, correlationId, clientId, receivedNanos, length, reserved);
+            request.addDecodedBytes(decoded.end());
             if (!allowances.isNone()) {
-                request.draw(
-                        allowances,
-                        allowances.request() == null
-                                ? 0
-                                : connection.deadlines().nowNanos());
+                request.draw(allowances, startedNanos);
             }
             sequencer.add(request);
             metrics.requestReceived(api, apiVersion, length);
             if (api == ApiKey.API_VERSIONS && RequestRouter.isVersionKnown(api, apiVersion)) {
                 client.login().versionsTold();
             }
-            router.dispatch(request, body);
+            router.handle(request, message);
             if (!request.isAnswered()) {
                 request.handled(connection.deadlines().nowNanos());
+                if (RequestCosts.waitsInGroup(api)) {
+                    decoded.release(request.takeDecodedBytes());
+                }
             }
             return null;
+        } catch (DecodedMemory.Exceeded e) {
+            giveUp(null, reserved);
+            return e.tooLarge
+                    ? refuseAsTooLarge(api, apiVersion, buffer.getInt(start + Integer.BYTES), receivedNanos)
+                    : NO_MEMORY_YET;
         } catch (MalformedMessageException e) {
-            giveUp(request, length);
+            giveUp(request, reserved);
             return refusal(
                     Closed.BAD_REQUEST, "malformed " + api + " request version " + apiVersion + ": " + e.getMessage());
         } catch (RuntimeException e) {
+            if (request == null) {
+                giveUp(null, reserved);
+            }
             LOG.error(
                     "Handler failed apiKey={} version={} listener={} peer={}",
                     api,
@@ -162,9 +186,29 @@ final class RequestDispatcher {
         }
     }
 
-    private void giveUp(@Nullable ServerRequest request, int length) {
+    /// With an error where the API's response has a place for one; otherwise only by closing the connection.
+    private @Nullable Refusal refuseAsTooLarge(ApiKey api, short apiVersion, int correlationId, long receivedNanos) {
+        memory.decoded().share().refuse();
+        String reason = "The " + api + " request needs more than the " + memory.largestDecodedBytes()
+                + " bytes of heap that this node has for one request. Name fewer items in each request, or restart"
+                + " the node with a larger MOLDAU_HEAP.";
+        Message response = memory.isStrangers()
+                ? null
+                : ErrorResponses.of(api, apiVersion, new ApiException(Errors.INVALID_REQUEST, reason));
+        if (response == null) {
+            return refusal(Closed.MEMORY, reason);
+        }
+        var request = new ServerRequest(connection, api, apiVersion, correlationId, null, receivedNanos, 0, 0);
+        sequencer.add(request);
+        metrics.requestFailed(api, apiVersion, Errors.INVALID_REQUEST);
+        request.respond(response);
+        return null;
+    }
+
+    private void giveUp(@Nullable ServerRequest request, int reserved) {
         if (request == null) {
-            memory.release(length);
+            memory.release(reserved);
+            decoded.release(0);
         } else {
             request.abandon();
         }
@@ -201,9 +245,9 @@ final class RequestDispatcher {
 
     /// A message of a SASL mechanism without a request around it, as clients send them after SaslHandshake version 0.
     /// Length and bytes are just what the body of SaslAuthenticate version 0 is.
-    private void serveBareMessage(ByteBuf buffer, int start, int length, long receivedNanos) {
-        var request =
-                new ServerRequest(connection, ApiKey.SASL_AUTHENTICATE, (short) 0, 0, null, receivedNanos, length);
+    private void serveBareMessage(ByteBuf buffer, int start, int length, int reserved, long receivedNanos) {
+        var request = new ServerRequest(
+                connection, ApiKey.SASL_AUTHENTICATE, (short) 0, 0, null, receivedNanos, length, reserved);
         request.comesBare();
         sequencer.add(request);
         int lengthBytes = FrameReceiver.LENGTH_BYTES;
@@ -214,7 +258,7 @@ final class RequestDispatcher {
 
     /// Hands on one of the nodes' own requests. Its bytes are copied: it may be worked on long after the connection has
     /// gone, and some of them are never answered.
-    private @Nullable Refusal serveNode(ByteBuf buffer, int start, int length, long receivedNanos) {
+    private @Nullable Refusal serveNode(ByteBuf buffer, int start, int length, int reserved, long receivedNanos) {
         var in = new ByteBufReadable(buffer.slice(start, length));
         ServerRequest place = null;
         try {
@@ -223,7 +267,8 @@ final class RequestDispatcher {
             int correlationId = in.readInt();
             in.skip(Math.max(0, in.readShort()));
             in.skipTaggedFields();
-            place = new ServerRequest(connection, null, (short) 0, correlationId, null, receivedNanos, length);
+            place = new ServerRequest(
+                    connection, null, (short) 0, correlationId, null, receivedNanos, length, reserved);
             sequencer.add(place);
             ServerRequest answered = place;
             ByteBuffer body = ByteBuffer.wrap(in.readBytes(in.remaining()));
@@ -233,7 +278,7 @@ final class RequestDispatcher {
                             failure == null ? NodeAnswer.of(answer) : NodeAnswer.of(asApiException(key, failure))));
             return null;
         } catch (MalformedMessageException e) {
-            giveUp(place, length);
+            giveUp(place, reserved);
             return refusal(Closed.BAD_REQUEST, "malformed request of a node: " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.error(

@@ -1,55 +1,59 @@
 package io.moldau.broker.net;
 
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 
-/// The node's budget for bytes of requests that have been read, or are being read, and are not answered yet.
+/// A share of memory that connections wait for instead of being refused.
 ///
-/// A connection reserves before it takes a buffer and gives back when the buffer is done with. When nothing is left
-/// it stops reading and is resumed in the order of asking. One frame is always let in when the budget is untouched,
-/// so a frame larger than the budget cannot wait for ever. Thread-safe.
+/// A connection reserves before it allocates. When nothing is left it stops reading, and is resumed in the order of
+/// asking once half is free. Any size is admitted while nothing is reserved, so that a request larger than the share
+/// does not wait for ever. Thread-safe.
 final class RequestMemory {
-
-    private final long budget;
-    private final AtomicLong used = new AtomicLong();
+    private final MemoryShare share;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
     RequestMemory(long budget) {
-        this.budget = budget;
+        this(new MemoryShare(MemoryUse.REQUESTS, budget));
+    }
+
+    RequestMemory(MemoryShare share) {
+        this.share = share;
+    }
+
+    MemoryShare share() {
+        return share;
     }
 
     boolean tryReserve(long bytes) {
-        while (true) {
-            long before = used.get();
-            if (before > 0 && before + bytes > budget) {
-                return false;
-            }
-            if (used.compareAndSet(before, before + bytes)) {
-                return true;
-            }
-        }
+        return share.tryReserveOrAlone(bytes);
     }
 
-    /// Takes bytes that are in memory already, whatever is left.
+    /// Reserves the bytes even beyond the limit, provided that at most `mostUsed` are reserved now.
+    boolean tryOverdraw(long bytes, long mostUsed) {
+        return share.tryReserveWithin(bytes, mostUsed + bytes);
+    }
+
+    /// Counts bytes that are in memory already, whatever is left.
     void reserve(long bytes) {
-        used.addAndGet(bytes);
+        share.reserve(bytes);
     }
 
     void release(long bytes) {
-        long left = used.addAndGet(-bytes);
-        if (left <= budget / 2) {
-            resumeWaiting();
-        }
+        share.release(bytes);
+        resumeIfHalfIsFree();
     }
 
-    /// Asks to be called once there may be room again; from any thread, perhaps at once. Whoever finds none then
-    /// asks again.
+    /// Asks to be called once half is free; from any thread, perhaps at once.
     void whenReleased(Runnable resume) {
         waiting.add(resume);
-        if (used.get() <= budget / 2) {
-            resumeWaiting();
-        }
+        resumeIfHalfIsFree();
+    }
+
+    /// Takes back [#whenReleased].
+    void stopWaiting(Runnable resume) {
+        waiting.remove(resume);
     }
 
     /// Whether connections wait for memory.
@@ -58,10 +62,17 @@ final class RequestMemory {
     }
 
     long used() {
-        return used.get();
+        return share.used();
     }
 
-    private void resumeWaiting() {
+    long limit() {
+        return share.limit();
+    }
+
+    private void resumeIfHalfIsFree() {
+        if (waiting.isEmpty() || share.used() > share.limit() / 2) {
+            return;
+        }
         Runnable next;
         while ((next = waiting.poll()) != null) {
             next.run();

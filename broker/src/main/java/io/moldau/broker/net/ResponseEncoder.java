@@ -38,7 +38,17 @@ final class ResponseEncoder implements Writable {
 
     private static final int INITIAL_BYTES = 256;
 
+    /// The buffer has reached its maximum capacity.
+    static final class TooLarge extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        TooLarge(int largestBytes, Throwable cause) {
+            super("it exceeds " + largestBytes + " bytes", cause);
+        }
+    }
+
     private final ByteBufAllocator allocator;
+    private final int largestBytes;
     private final List<Object> parts = new ArrayList<>();
     private @Nullable ByteBuf out;
 
@@ -56,7 +66,9 @@ final class ResponseEncoder implements Writable {
     /// Bytes of the response being encoded that lie in parts other than `out`.
     private long outside;
 
-    ResponseEncoder(ByteBufAllocator allocator) {
+    /// @param largestBytes of the buffer that responses are encoded into; one that exceeds it fails
+    ResponseEncoder(ByteBufAllocator allocator, int largestBytes) {
+        this.largestBytes = largestBytes;
         this.allocator = allocator;
     }
 
@@ -104,6 +116,8 @@ final class ResponseEncoder implements Writable {
             response.write(this, version);
         } catch (UncheckedIOException e) {
             throw e.getCause();
+        } catch (IndexOutOfBoundsException e) {
+            throw new TooLarge(largestBytes, e);
         }
         long size = buffer.writerIndex() - start + outside;
         if (size > Integer.MAX_VALUE) {
@@ -170,7 +184,7 @@ final class ResponseEncoder implements Writable {
     private ByteBuf buffer() {
         ByteBuf buffer = out;
         if (buffer == null) {
-            buffer = allocator.directBuffer(INITIAL_BYTES);
+            buffer = allocator.directBuffer(INITIAL_BYTES, largestBytes);
             out = buffer;
             pieceStart = 0;
         }

@@ -31,7 +31,7 @@ final class ResponseSender {
     /// @param whenTaken called when a peer that was behind has taken what it was sent
     ResponseSender(ChannelHandlerContext context, RequestMetrics metrics, UnsentMemory unsent, Runnable whenTaken) {
         this.context = context;
-        this.encoder = new ResponseEncoder(context.alloc());
+        this.encoder = new ResponseEncoder(context.alloc(), unsent.largestEncodedBytes());
         this.errors = new AnsweredErrors(metrics);
         this.unsent = unsent;
         this.whenTaken = whenTaken;
@@ -62,6 +62,12 @@ final class ResponseSender {
     /// Whether the peer had not taken everything when it was written to last.
     boolean isPeerBehind() {
         return unsentBytes > 0;
+    }
+
+    /// Changes whenever the peer has read something.
+    long progress() {
+        ChannelOutboundBuffer outbound = context.channel().unsafe().outboundBuffer();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes() - outbound.currentProgress();
     }
 
     /// Sends what was added since the last call. False if that was nothing.

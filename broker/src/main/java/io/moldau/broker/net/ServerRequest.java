@@ -27,10 +27,12 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     private static final int OPEN = 0;
     private static final int ANSWERED = 1;
     private static final VarHandle STATE;
+    private static final VarHandle FRAME_BYTES;
 
     static {
         try {
             STATE = MethodHandles.lookup().findVarHandle(ServerRequest.class, "state", int.class);
+            FRAME_BYTES = MethodHandles.lookup().findVarHandle(ServerRequest.class, "frameBytes", int.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -42,7 +44,15 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
     private final int correlationId;
     private final @Nullable String clientId;
     private final long receivedNanos;
+
     private final int bytes;
+
+    /// What is reserved for the frame; 0 once that is released.
+    private volatile int frameBytes;
+
+    /// On the event loop: what it has of the connection's [DecodedMemory].
+    private long decodedBytes;
+
     private boolean bare;
 
     @SuppressWarnings("unused") // through STATE
@@ -69,7 +79,8 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
             int correlationId,
             @Nullable String clientId,
             long receivedNanos,
-            int bytes) {
+            int bytes,
+            int reservedBytes) {
         this.connection = connection;
         this.apiKey = apiKey;
         this.apiVersion = apiVersion;
@@ -77,6 +88,7 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         this.clientId = clientId;
         this.receivedNanos = receivedNanos;
         this.bytes = bytes;
+        FRAME_BYTES.set(this, reservedBytes);
     }
 
     @Override
@@ -265,8 +277,26 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         return answeredNanos;
     }
 
-    /// Size of the frame, for the node's request budget.
+    @Override
+    public void releaseFrame() {
+        if (frameBytes > 0) {
+            connection.memory().release((int) FRAME_BYTES.getAndSet(this, 0));
+        }
+    }
+
+    /// Size of the frame.
     int bytes() {
+        return bytes;
+    }
+
+    void addDecodedBytes(long bytes) {
+        decodedBytes += bytes;
+    }
+
+    /// Hands over what is to be released of the connection's [DecodedMemory].
+    long takeDecodedBytes() {
+        long bytes = decodedBytes;
+        decodedBytes = 0;
         return bytes;
     }
 

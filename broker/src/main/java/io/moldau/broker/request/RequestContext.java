@@ -67,6 +67,10 @@ public interface RequestContext {
     /// When the last byte of the request had arrived, on the node's monotonic clock.
     long receivedNanos();
 
+    /// The request's records are no longer needed, although its response is still to come: their memory may serve
+    /// other requests. From any thread.
+    default void releaseFrame() {}
+
     /// Sends the answer. Records inside it belong to the context from here on: it releases them once they are sent,
     /// or at once if the connection is gone.
     void respond(Message response);

@@ -30,7 +30,9 @@ public interface RequestMetrics {
         SESSION_ENDED,
         HANDLER,
         ERROR,
-        SHUTDOWN
+        SHUTDOWN,
+        /// It needed more of a share of the node's memory than there is.
+        MEMORY
     }
 
     default void connectionOpened(String listener) {}

@@ -71,13 +71,28 @@ public final class RequestRouter {
     ///
     /// @throws MalformedMessageException if the body is no message of that API and version
     public void dispatch(RequestContext context, Readable body) {
+        handle(context, decode(context.apiKey(), context.apiVersion(), body));
+    }
+
+    /// The first half of [#dispatch].
+    ///
+    /// @throws MalformedMessageException if the body is no message of that API and version
+    public static Message decode(ApiKey api, short apiVersion, Readable body) {
+        Message request = api.newRequest();
+        if (isVersionKnown(api, apiVersion)) {
+            request.read(body, apiVersion);
+        }
+        if (api != ApiKey.PRODUCE && api != ApiKey.FETCH) {
+            RepeatedResources.remove(request);
+        }
+        return request;
+    }
+
+    /// The second half of [#dispatch].
+    public void handle(RequestContext context, Message request) {
         Route<?> route = routes.get(context.apiKey());
         if (route == null) {
             throw new IllegalArgumentException(context.apiKey() + " has no handler");
-        }
-        Message request = context.apiKey().newRequest();
-        if (isVersionKnown(context.apiKey(), context.apiVersion())) {
-            request.read(body, context.apiVersion());
         }
         route.handle(context, request, metrics);
     }

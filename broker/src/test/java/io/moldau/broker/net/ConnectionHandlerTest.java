@@ -10,10 +10,13 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.sasl.LoginState;
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
+import io.moldau.wire.message.DescribeGroupsRequestData;
+import io.moldau.wire.message.DescribeGroupsResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
 import io.moldau.wire.message.HeartbeatResponseData;
 import io.moldau.wire.message.ProduceRequestData;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionHandlerTest {
@@ -44,8 +48,9 @@ class ConnectionHandlerTest {
     private final List<RequestMetrics.Closed> dropped = new ArrayList<>();
     private final List<byte[]> produced = new ArrayList<>();
     private boolean answerAtOnce = true;
-    private RequestMemory memory = new RequestMemory(1 << 20);
-    private final RequestMemory strangers = new RequestMemory(1 << 20);
+    private NetworkMemory network = NetworkMemory.of(8 << 20);
+    private RequestMemory memory = network.clients.frames();
+    private RequestMemory strangers = network.unauthenticated;
     private LoginState login = LoginState.of(false);
 
     private final Deadlines deadlines = new Deadlines() {
@@ -66,6 +71,17 @@ class ConnectionHandlerTest {
             dropped.add(cause);
         }
     };
+
+    private void use(NetworkMemory other) {
+        network = other;
+        memory = other.clients.frames();
+        strangers = other.unauthenticated;
+    }
+
+    private void pass(int seconds) {
+        time.advance(Duration.ofSeconds(seconds));
+        wheel.advanceTo(time.nanoseconds());
+    }
 
     private EmbeddedChannel connect(NetworkConfig config) {
         var router = RequestRouter.builder()
@@ -89,7 +105,20 @@ class ConnectionHandlerTest {
                     byte[] bytes = new byte[records.sizeInBytes()];
                     records.buffer().get(bytes);
                     produced.add(bytes);
-                    context.respondNothing();
+                    if (answerAtOnce) {
+                        context.respondNothing();
+                    } else {
+                        waiting.add(context);
+                    }
+                })
+                .on(ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, (context, request) -> {
+                    served.add(request.groups().size() + " groups");
+                    var group = new DescribeGroupsResponseData.DescribedGroup().setProtocolData("x".repeat(30_000));
+                    if (answerAtOnce) {
+                        context.respond(new DescribeGroupsResponseData().setGroups(List.of(group)));
+                    } else {
+                        waiting.add(context);
+                    }
                 })
                 .build();
         var receive = new ReceiveAllocator();
@@ -101,9 +130,7 @@ class ConnectionHandlerTest {
                                 router,
                                 NodeRequestHandler.NONE,
                                 metrics,
-                                memory,
-                                strangers,
-                                new UnsentMemory(1 << 20),
+                                network,
                                 new ConnectionLimits(10, 10, java.util.Map.of()),
                                 ClientQuotas.NONE,
                                 config,
@@ -189,7 +216,6 @@ class ConnectionHandlerTest {
     @Seeds(count = 40)
     void framesSurviveAnyCutting(long seed) {
         var random = new Random(seed);
-        memory = new RequestMemory(1 << 20);
         EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
         var stream = new ByteArrayOutputStream();
         List<byte[]> records = new ArrayList<>();
@@ -255,34 +281,149 @@ class ConnectionHandlerTest {
     }
 
     @Test
-    void readingStopsWhenTheNodesRequestMemoryIsUsedUp() {
-        memory = new RequestMemory(100);
+    void producersWaitForRequestMemoryAndOtherRequestsDoNot() {
+        use(NetworkMemory.of(1000));
         EmbeddedChannel first = connect(NetworkConfig.DEFAULTS);
         EmbeddedChannel second = connect(NetworkConfig.DEFAULTS);
+        EmbeddedChannel third = connect(NetworkConfig.DEFAULTS);
         answerAtOnce = false;
-        first.writeInbound(Unpooled.wrappedBuffer(join(heartbeat(1, "a"), heartbeat(2, "b"))));
-        second.writeInbound(Unpooled.wrappedBuffer(join(heartbeat(3, "c"), heartbeat(4, "d"))));
-        int taken = served.size();
-        assertThat(taken).isBetween(1, 3);
-        assertThat(memory.used()).isLessThanOrEqualTo(100);
+        first.writeInbound(Unpooled.wrappedBuffer(produce(1, new byte[950])));
+        second.writeInbound(Unpooled.wrappedBuffer(produce(2, new byte[950])));
+        third.writeInbound(Unpooled.wrappedBuffer(heartbeat(3, "c")));
+        assertThat(produced).hasSize(1);
         assertThat(second.config().isAutoRead()).isFalse();
+        assertThat(served).containsExactly("c");
 
-        for (int i = 0; i < 4; i++) {
-            waiting.get(i).respond(new HeartbeatResponseData());
-            first.runPendingTasks();
-            second.runPendingTasks();
-        }
-        assertThat(served).containsExactlyInAnyOrder("a", "b", "c", "d");
-        assertThat(correlationIds(first)).containsExactly(1, 2);
-        assertThat(correlationIds(second)).containsExactly(3, 4);
+        // Appended, and now waiting for followers.
+        waiting.getFirst().releaseFrame();
+        second.runPendingTasks();
+        assertThat(produced).hasSize(2);
+
+        waiting.forEach(RequestContext::respondNothing);
         assertThat(memory.used()).isZero();
-        first.finishAndReleaseAll();
-        second.finishAndReleaseAll();
+        List.of(first, second, third).forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void framesOfNodesHaveTheirOwnMemory() {
+        use(NetworkMemory.of(1000));
+        EmbeddedChannel client = connect(NetworkConfig.DEFAULTS);
+        EmbeddedChannel node = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        client.writeInbound(Unpooled.wrappedBuffer(produce(1, new byte[950])));
+        byte[] frame = produce(2, new byte[950]);
+        byte[] id = "moldau-2-fetcher".getBytes(StandardCharsets.UTF_8);
+        int body = 14 + "tester".length();
+        byte[] ofNode = ByteBuffer.allocate(frame.length - body + 14 + id.length)
+                .putInt(frame.length - body + 10 + id.length)
+                .put(frame, 4, 8)
+                .putShort((short) id.length)
+                .put(id)
+                .put(frame, body, frame.length - body)
+                .array();
+        node.writeInbound(Unpooled.copiedBuffer(ofNode, 0, 100));
+        node.writeInbound(Unpooled.copiedBuffer(ofNode, 100, ofNode.length - 100));
+        assertThat(produced).hasSize(2);
+        List.of(client, node).forEach(EmbeddedChannel::finishAndReleaseAll);
+        assertThat(network.nodes.frames().used()).isZero();
+    }
+
+    @Test
+    void largeFramesThatFillTheMemoryTogetherAreReceivedOneAfterTheOther() {
+        int begun = (4 << 20) + 100;
+        byte[] large = produce(1, new byte[10 << 20]);
+        var channels = List.of(connect(NetworkConfig.DEFAULTS), connect(NetworkConfig.DEFAULTS));
+        channels.forEach(it -> it.writeInbound(Unpooled.wrappedBuffer(large, 0, 100)));
+        channels.forEach(it -> it.writeInbound(Unpooled.wrappedBuffer(large, 100, begun - 100)));
+        assertThat(memory.used())
+                .as("one has grown, and the one that waits still counts")
+                .isEqualTo(large.length + (4 << 20));
+        for (EmbeddedChannel channel : channels) {
+            channel.runPendingTasks();
+            channel.writeInbound(Unpooled.wrappedBuffer(large, begun, large.length - begun));
+        }
+        assertThat(produced).hasSize(2);
+        assertThat(memory.used()).isZero();
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void aFrameLargerThanHalfOfDirectMemoryIsRefusedByItsLength() {
+        use(new NetworkMemory(new MemoryBudget(64 << 20, 64 << 20), () -> 0));
+        assertDropped(ByteBuffer.allocate(4).putInt(33 << 20).array(), RequestMetrics.Closed.MEMORY);
+    }
+
+    /// Its share of decoded requests is 6 MB.
+    private void useSmallHeap() {
+        use(new NetworkMemory(new MemoryBudget(64 << 20, 64 << 20), () -> 0));
+    }
+
+    private static ByteBuf describe(int correlationId, int groups, boolean distinct) {
+        var ids = IntStream.range(0, groups)
+                .mapToObj(i -> distinct ? "" + i : "g")
+                .toList();
+        return Unpooled.wrappedBuffer(Frames.request(
+                ApiKey.DESCRIBE_GROUPS, (short) 5, correlationId, new DescribeGroupsRequestData().setGroups(ids)));
+    }
+
+    @Test
+    void aRequestThatDecodesToMoreThanItsShareIsRefused() {
+        useSmallHeap();
+        assertDropped(describe(1, 30_000, false).array(), RequestMetrics.Closed.MEMORY);
+        assertThat(network.clients.decoded().share().refusals()).isEqualTo(1);
+        assertThat(network.clients.decoded().used()).isZero();
+    }
+
+    @Test
+    void aRepeatedResourceIsDescribedOnce() {
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        channel.writeInbound(describe(1, 1000, false));
+        assertThat(served).containsExactly("1 groups");
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void largeRequestsWaitForEachOtherAndTheOneThatNeverEndsIsClosed() {
+        useSmallHeap();
+        var channels = List.of(
+                connect(NetworkConfig.DEFAULTS), connect(NetworkConfig.DEFAULTS), connect(NetworkConfig.DEFAULTS));
+        answerAtOnce = false;
+        channels.get(0).writeInbound(describe(1, 15_000, true));
+        channels.get(1).writeInbound(describe(2, 15_001, true));
+        channels.get(2).writeInbound(Unpooled.wrappedBuffer(heartbeat(3, "quiet")));
+        assertThat(served).containsExactly("15000 groups", "quiet");
+
+        pass(11);
+        channels.get(1).runPendingTasks();
+        assertThat(dropped).containsExactly(RequestMetrics.Closed.MEMORY);
+        assertThat(channels.get(0).isOpen()).isFalse();
+        assertThat(served).endsWith("15001 groups");
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        assertThat(network.clients.decoded().used()).isZero();
+    }
+
+    @Test
+    void responsesBehindAWaitingRequestCount() {
+        useSmallHeap();
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        channel.writeInbound(Unpooled.wrappedBuffer(heartbeat(0, "waits")));
+        answerAtOnce = true;
+        for (int i = 1; i < 90; i++) {
+            channel.writeInbound(describe(i, 1, true));
+        }
+        assertThat(served).hasSizeBetween(20, 45);
+
+        waiting.getFirst().respond(new HeartbeatResponseData());
+        channel.runPendingTasks();
+        assertThat(served).hasSize(90);
+        assertThat(network.clients.decoded().used()).isZero();
+        channel.finishAndReleaseAll();
     }
 
     @Test
     void whoBeginsAFrameAndStopsGivesWayToOthers() {
-        memory = new RequestMemory(5000);
+        use(NetworkMemory.of(5000));
         EmbeddedChannel slow = connect(NetworkConfig.DEFAULTS);
         EmbeddedChannel other = connect(NetworkConfig.DEFAULTS);
         slow.writeInbound(Unpooled.wrappedBuffer(

@@ -24,11 +24,19 @@ public final class MemoryBudget {
     /// @param heapBytes the maximum size of the heap
     /// @param directBytes the maximum of direct memory
     public MemoryBudget(long heapBytes, long directBytes) {
+        this(heapBytes, directBytes, 0);
+    }
+
+    private MemoryBudget(long heapBytes, long directBytes, long requestBytes) {
         this.heapBytes = Math.min(heapBytes, UNLIMITED_BYTES);
         this.directBytes = Math.min(directBytes, UNLIMITED_BYTES);
         this.dividedHeapBytes = Math.max(this.heapBytes - BASE_BYTES, this.heapBytes / 2);
         List<MemoryShare> all = new ArrayList<>();
         for (MemoryUse use : MemoryUse.values()) {
+            if (requestBytes > 0 && (use == MemoryUse.REQUESTS || use == MemoryUse.RESPONSES)) {
+                all.add(new MemoryShare(use, Math.min(requestBytes, UNLIMITED_BYTES)));
+                continue;
+            }
             all.add(
                     use.area == MemoryUse.Area.STATE
                             ? new MemoryShare(use, () -> ownBytes(use) + poolLeftFor(use))
@@ -40,6 +48,11 @@ public final class MemoryBudget {
     /// For tools and tests.
     public static MemoryBudget unlimited() {
         return new MemoryBudget(UNLIMITED_BYTES, UNLIMITED_BYTES);
+    }
+
+    /// A new budget in which the frames of clients, and unread responses, may each take that many bytes.
+    public MemoryBudget withRequestBytes(long bytes) {
+        return new MemoryBudget(heapBytes, directBytes, bytes);
     }
 
     public MemoryShare share(MemoryUse use) {

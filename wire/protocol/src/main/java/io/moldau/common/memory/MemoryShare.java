@@ -45,7 +45,11 @@ public final class MemoryShare {
 
     /// Reserves the bytes if they fit. A failure is not counted as a refusal, since the caller may wait or evict.
     public boolean tryReserve(long bytes) {
-        long most = limit();
+        return tryReserveWithin(bytes, limit());
+    }
+
+    /// Reserves the bytes if no more than `most` are reserved then, whatever the limit.
+    public boolean tryReserveWithin(long bytes, long most) {
         while (true) {
             long before = used.get();
             if (before + bytes > most) {

@@ -1,11 +1,13 @@
 package io.moldau.wire.netty;
 
+import io.moldau.wire.protocol.DecodeMeter;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.Readable;
 import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.protocol.WireFormat;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /// Reads from a `ByteBuf` and moves its reader index.
 ///
@@ -16,8 +18,22 @@ public final class ByteBufReadable implements Readable {
 
     private final ByteBuf buffer;
 
+    private final @Nullable DecodeMeter meter;
+
     public ByteBufReadable(ByteBuf buffer) {
+        this(buffer, null);
+    }
+
+    public ByteBufReadable(ByteBuf buffer, @Nullable DecodeMeter meter) {
         this.buffer = buffer;
+        this.meter = meter;
+    }
+
+    @Override
+    public void expectElements(int count) {
+        if (meter != null) {
+            meter.elements(count);
+        }
     }
 
     @Override
@@ -61,6 +77,9 @@ public final class ByteBufReadable implements Readable {
         need(length);
         if (length == 0) {
             return WireFormat.NO_BYTES;
+        }
+        if (meter != null) {
+            meter.bytes(length);
         }
         var bytes = new byte[length];
         buffer.readBytes(bytes);

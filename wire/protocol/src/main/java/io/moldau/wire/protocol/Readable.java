@@ -102,6 +102,9 @@ public interface Readable {
         return count;
     }
 
+    /// That many elements are about to be decoded, each to an object.
+    default void expectElements(int count) {}
+
     /// Reads the unknown tagged fields of a flexible version that a reader does not know; they are kept for writing
     /// back (null when there are none).
     default @Nullable RawTaggedFields addRaw(@Nullable RawTaggedFields unknown, int tag, int size) {

@@ -94,13 +94,20 @@ public final class WireFormat {
     }
 
     public static int readArrayLength(Readable in, boolean flexible, int minimumSize, String field) {
-        return in.checkCount(notNull(prefix(in, flexible), field), minimumSize, field);
+        return elements(in, notNull(prefix(in, flexible), field), minimumSize, field);
     }
 
     /// The number of elements, or -1 for null.
     public static int readNullableArrayLength(Readable in, boolean flexible, int minimumSize, String field) {
         int length = prefix(in, flexible);
-        return length == -1 ? -1 : in.checkCount(length, minimumSize, field);
+        return length == -1 ? -1 : elements(in, length, minimumSize, field);
+    }
+
+    private static int elements(Readable in, int count, int minimumSize, String field) {
+        if (in.checkCount(count, minimumSize, field) > 0) {
+            in.expectElements(count);
+        }
+        return count;
     }
 
     /// How much a list for `count` elements may reserve before the first one is read.
@@ -115,7 +122,7 @@ public final class WireFormat {
 
     public static int readTaggedFieldCount(Readable in) {
         // A tagged field takes at least its tag and its size.
-        return in.checkCount(in.readUnsignedVarint(), 2, "tagged fields");
+        return elements(in, in.readUnsignedVarint(), 2, "tagged fields");
     }
 
     public static int readTaggedFieldSize(Readable in) {
