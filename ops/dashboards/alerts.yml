@@ -254,6 +254,13 @@ groups:
         annotations:
           summary: "Somebody guesses passwords on {{ $labels.instance }}, listener {{ $labels.listener }}"
           description: "More than ten wrong passwords a second come for one user or from one address, and wait for their turn. The node's log names user and address (`login refused`): shut that address out, or find the client that has an old password."
+      - alert: MoldauFileDescriptorsExhausted
+        expr: "increase(moldau_file_descriptors_refused_total[5m]) > 0"
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has no file descriptors left for {{ $labels.use }}"
+          description: "It refuses connections, or reads and writes that clients then retry. Raise `ulimit -n` and restart the node, or find the client that leaks connections."
       - alert: MoldauFileDescriptorsLow
         expr: "process_files_open_files / process_files_max_files > 0.8"
         for: 5m

@@ -570,6 +570,25 @@ tests:
               summary: "a:9644 has used four fifths of its file descriptors"
               description: "Each segment and each connection takes some. Raise `ulimit -n` and restart the node."
   - interval: 30s
+    name: MoldauFileDescriptorsExhausted
+    input_series:
+      - series: "moldau_file_descriptors_refused_total{instance=\"a:9644\",use=\"clients\"}"
+        values: "0x4 0+10x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauFileDescriptorsExhausted
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: MoldauFileDescriptorsExhausted
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              use: "clients"
+            exp_annotations:
+              summary: "a:9644 has no file descriptors left for clients"
+              description: "It refuses connections, or reads and writes that clients then retry. Raise `ulimit -n` and restart the node, or find the client that leaks connections."
+  - interval: 30s
     name: MoldauHeapFull
     input_series:
       - series: "jvm_memory_used_bytes{instance=\"a:9644\",area=\"heap\",id=\"x\"}"

@@ -16,6 +16,7 @@ import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
+import io.moldau.common.os.SystemError;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.space.DirectorySpace;
 import java.io.IOException;
@@ -101,6 +102,13 @@ public final class Node implements AutoCloseable {
     private void startAll() throws IOException {
         config.withoutEffect()
                 .forEach((key, reason) -> LOG.info("setting without effect key={} reason=\"{}\"", key, reason));
+        String untranslated = SystemError.learnTranslations();
+        if (untranslated != null) {
+            LOG.warn(
+                    "A full disk cannot be recognised in this locale: allow native access, or start with LC_ALL=C.UTF-8"
+                            + " and no LANGUAGE cause=\"{}\"",
+                    untranslated);
+        }
         List<String> foreign = KafkaDirectories.findings(services.storage(), config.dataDirs());
         if (!foreign.isEmpty()) {
             throw new StartException(String.join(" ", foreign));

@@ -5,6 +5,7 @@ import io.moldau.log.producer.EndTransactionMarker;
 import io.moldau.log.recovery.ControlBatches;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ final class BatchWriter {
     private final LogProducers producers;
     private final LogSaver saver;
     private final LogEnvironment environment;
+    private final RecordBatch cursor = new RecordBatch();
 
     BatchWriter(
             LogHome home,
@@ -49,6 +51,7 @@ final class BatchWriter {
 
     /// Writes a region of the buffer, whose position and limit stay as they are.
     void write(LogSegment active, ByteBuffer buffer, int position, int size) throws IOException {
+        prepareAbortIndex(active, buffer, position, size);
         int savedPosition = buffer.position();
         int savedLimit = buffer.limit();
         buffer.limit(position + size).position(position);
@@ -56,6 +59,20 @@ final class BatchWriter {
             active.write(buffer);
         } finally {
             buffer.limit(savedLimit).position(savedPosition);
+        }
+    }
+
+    /// An abort marker is followed by a write to the transaction index, which must not find that it has no descriptor.
+    private void prepareAbortIndex(LogSegment active, ByteBuffer buffer, int position, int size) throws IOException {
+        for (int at = position; at < position + size; at += cursor.sizeInBytes()) {
+            EndTransactionMarker marker = markerOf(cursor.wrap(buffer, at));
+            if (marker != null && !marker.commit()) {
+                home.space().withRoom(() -> {
+                    active.transactionIndex().prepareAppend();
+                    return active;
+                });
+                return;
+            }
         }
     }
 
@@ -92,6 +109,10 @@ final class BatchWriter {
                 return active;
             });
         } catch (IOException e) {
+            if (e instanceof OutOfDescriptorsException) {
+                // The batch is half entered, and to undo that would need descriptors too.
+                throw new IOException("An abort marker was written and cannot be indexed", e);
+            }
             if (DiskException.isFull(e)) {
                 undo(active);
             }

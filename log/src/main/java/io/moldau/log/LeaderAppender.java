@@ -336,7 +336,7 @@ final class LeaderAppender {
                     ? null
                     : states.beginVerification(producerId, epoch, sequence, transaction, nowMs);
         } catch (IOException e) {
-            throw home.failed(e);
+            throw home.unlessOutOfDescriptors(e);
         } finally {
             content.unlock();
         }

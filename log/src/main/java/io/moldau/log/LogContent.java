@@ -294,7 +294,7 @@ final class LogContent {
             epochs.assign(leaderEpoch, state.view().logEndOffset());
             publishSame();
         } catch (IOException e) {
-            throw home.failed(e);
+            throw home.unlessOutOfDescriptors(e);
         } finally {
             unlock();
         }

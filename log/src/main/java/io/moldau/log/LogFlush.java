@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -71,6 +72,9 @@ final class LogFlush {
             }
             try {
                 force.run();
+            } catch (OutOfDescriptorsException e) {
+                // No fsync has failed.
+                throw e;
             } catch (IOException e) {
                 failure = e;
                 throw e;

@@ -12,6 +12,7 @@ import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,9 +113,15 @@ final class LogHome {
         return there.journal().failed(log, e);
     }
 
-    /// As [#failed], for a step that leaves the log as it was when the disk is full: that passes.
+    /// As [#failed], for a step that leaves the log as it was when the disk is full or a file cannot be opened for lack
+    /// of descriptors: both pass.
     RuntimeException unlessFull(IOException e) {
-        return DiskException.isFull(e) ? space().ranOut(e) : failed(e);
+        return DiskException.isFull(e) ? space().ranOut(e) : unlessOutOfDescriptors(e);
+    }
+
+    /// As [#failed], for a step that can be repeated if it got no file descriptor.
+    RuntimeException unlessOutOfDescriptors(IOException e) {
+        return e instanceof OutOfDescriptorsException shortage ? shortage.asApiException() : failed(e);
     }
 
     void checkOnline() {

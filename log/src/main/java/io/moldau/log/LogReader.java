@@ -65,7 +65,7 @@ final class LogReader {
                 }
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
-                    throw home.failed(e);
+                    throw home.unlessOutOfDescriptors(e);
                 }
             }
             // The segment went while we were looking: look again at what is there now.
@@ -114,6 +114,7 @@ final class LogReader {
                 if (length <= 0) {
                     return LogSlice.empty();
                 }
+                segment.file().hold();
                 handedOut = true;
                 return new LogSlice(segment, start, length);
             } finally {
@@ -144,7 +145,7 @@ final class LogReader {
             }
             return found;
         } catch (IOException e) {
-            throw home.failed(e);
+            throw home.unlessOutOfDescriptors(e);
         }
     }
 
@@ -167,7 +168,7 @@ final class LogReader {
             }
         } catch (IOException e) {
             if (current.segments() == content.state().segments()) {
-                throw home.failed(e);
+                throw home.unlessOutOfDescriptors(e);
             }
             // A segment went while we were looking. To tell of more transactions than needed does no harm.
         }
@@ -205,7 +206,7 @@ final class LogReader {
                 return search.in(lookup);
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
-                    throw home.failed(e);
+                    throw home.unlessOutOfDescriptors(e);
                 }
             }
             // A segment went while we were looking: look again at what is there now.

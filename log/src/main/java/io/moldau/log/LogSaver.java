@@ -3,6 +3,7 @@ package io.moldau.log;
 import io.moldau.log.PartitionLog.SummarySink;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.recovery.OpeningState;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,8 @@ final class LogSaver {
             } finally {
                 content.unlock();
             }
+        } catch (OutOfDescriptorsException e) {
+            throw e.asApiException();
         } catch (IOException e) {
             // The log may have moved to another directory meanwhile.
             throw home.failedAt(place, e);

@@ -18,7 +18,7 @@ public final class LogSlice implements FileRecords {
     private final long position;
     private final int sizeInBytes;
 
-    /// @param segment already retained for this slice
+    /// @param segment already retained for this slice, and its file held
     LogSlice(@Nullable LogSegment segment, long position, int sizeInBytes) {
         this.segment = segment;
         this.position = position;
@@ -67,6 +67,7 @@ public final class LogSlice implements FileRecords {
     public LogSlice retain() {
         if (segment != null) {
             segment.retain();
+            segment.file().holdAgain();
         }
         return this;
     }
@@ -74,6 +75,7 @@ public final class LogSlice implements FileRecords {
     @Override
     public void release() {
         if (segment != null) {
+            segment.file().releaseHold();
             segment.release();
         }
     }

@@ -23,6 +23,7 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
     private final ConnectionRates rates;
     private final RequestMetrics metrics;
     private final Time time;
+    private final ConnectionDescriptors descriptors;
     private int held;
 
     AcceptRate(
@@ -30,7 +31,9 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
             Supplier<ListenerLimits> limits,
             ConnectionRates rates,
             RequestMetrics metrics,
-            Time time) {
+            Time time,
+            ConnectionDescriptors descriptors) {
+        this.descriptors = descriptors;
         this.listener = listener;
         this.limits = limits;
         this.rates = rates;
@@ -48,6 +51,10 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
             refuse(ctx, connection, refuseNanos);
             return;
         }
+        if (!descriptors.admit(connection)) {
+            connection.unsafe().closeForcibly();
+            return;
+        }
         ListenerLimits own = limits.get();
         long pauseNanos = rates.pauseNanos(listener, own.maxConnectionRate(), !own.ofBrokers(), now);
         if (pauseNanos > 0 && ctx.channel().config().isAutoRead()) {
@@ -58,7 +65,7 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
     }
 
     private void refuse(ChannelHandlerContext ctx, Channel connection, long afterNanos) {
-        if (held >= MAX_HELD) {
+        if (held >= MAX_HELD || !descriptors.tryHold()) {
             connection.unsafe().closeForcibly();
             return;
         }
@@ -68,6 +75,7 @@ final class AcceptRate extends ChannelInboundHandlerAdapter {
                         () -> {
                             held--;
                             connection.unsafe().closeForcibly();
+                            descriptors.releaseHeld();
                         },
                         afterNanos,
                         TimeUnit.NANOSECONDS);

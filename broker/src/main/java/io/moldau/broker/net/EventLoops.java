@@ -18,7 +18,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.net.InetSocketAddress;
@@ -60,7 +59,7 @@ public final class EventLoops implements AutoCloseable {
         int count = threads > 0 ? threads : defaultLoops(Runtime.getRuntime().availableProcessors(), maxDirectMemory());
         this.epoll = Epoll.isAvailable();
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("moldau-network", true), io);
+        this.group = new MultiThreadIoEventLoopGroup(count, new LoopThreads(), io);
         var ofLoop = new IdentityHashMap<EventExecutor, LoopDeadlines>();
         for (EventExecutor executor : group) {
             ofLoop.put(executor, new LoopDeadlines((EventLoop) executor, time));

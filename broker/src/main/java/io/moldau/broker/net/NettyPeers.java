@@ -4,6 +4,7 @@ import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.Reachability;
 import io.moldau.broker.sasl.PeerMechanism;
+import io.moldau.common.os.SystemError;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -146,7 +147,6 @@ public final class NettyPeers implements PeerClients {
 
     /// Other failures to connect have the same type; only the system's own words tell them apart.
     private static boolean isRefusal(Throwable cause) {
-        String message = cause.getMessage();
-        return cause instanceof ConnectException && message != null && message.contains("refused");
+        return cause instanceof ConnectException && SystemError.CONNECTION_REFUSED.matches(cause);
     }
 }

@@ -7,6 +7,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.sasl.Identity;
 import io.moldau.broker.sasl.LoginState;
+import io.moldau.log.storage.OpenFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -47,6 +48,7 @@ public final class NettyServer implements AutoCloseable {
     private final ConnectionSurroundings shared;
     private final ChannelGroup connections = new DefaultChannelGroup("connections", GlobalEventExecutor.INSTANCE, true);
     private final Map<String, Channel> listeners = new LinkedHashMap<>();
+    private OpenFiles files = OpenFiles.ofProcess();
     private volatile Function<ListenerConfig, ListenerLimits> limits = ListenerConfig::limits;
 
     public NettyServer(NetworkConfig config, EventLoops loops, RequestRouter router, RequestMetrics metrics) {
@@ -125,6 +127,11 @@ public final class NettyServer implements AutoCloseable {
         limits = listener -> ofListener.apply(listener.name());
     }
 
+    /// Has listeners that are bound from now on take their file descriptors there, and not from the process's budget.
+    synchronized void takeDescriptorsFrom(OpenFiles others) {
+        files = others;
+    }
+
     /// The overrides by address where they are given by host name.
     private static Map<String, Integer> byAddress(Map<String, Integer> byHost) {
         Map<String, Integer> limits = new HashMap<>();
@@ -158,6 +165,7 @@ public final class NettyServer implements AutoCloseable {
 
     private synchronized InetSocketAddress bind(ListenerConfig listener, boolean accepting) throws IOException {
         Supplier<ListenerLimits> limitsNow = () -> limits.apply(listener);
+        var descriptors = new ConnectionDescriptors(listener.name(), files, shared.metrics());
         var bootstrap = new ServerBootstrap()
                 .group(loops.group())
                 .channel(loops.serverChannelType())
@@ -174,7 +182,7 @@ public final class NettyServer implements AutoCloseable {
                         new WriteBufferWaterMark(
                                 config.maxPendingResponseBytes() / 2, config.maxPendingResponseBytes()))
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, ResponseSize.ESTIMATOR)
-                .handler(new AcceptRate(listener.name(), limitsNow, rates, shared.metrics(), loops.time()))
+                .handler(new AcceptRate(listener.name(), limitsNow, rates, shared.metrics(), loops.time(), descriptors))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -187,6 +195,7 @@ public final class NettyServer implements AutoCloseable {
                         } else {
                             TlsPipeline.accept(channel, tls, connection, loops.deadlinesOf(channel.eventLoop()));
                         }
+                        descriptors.guard(channel);
                         channel.pipeline().addLast(connection);
                         connections.add(channel);
                     }

@@ -17,6 +17,7 @@ import io.moldau.log.ReadOutcome;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
@@ -521,21 +522,26 @@ public final class Partition {
     /// On a thread that may wait for the disk.
     private void force() {
         boolean done = false;
+        ApiException refusal = null;
         try {
             log.flushRecords();
             done = true;
         } catch (StorageException e) {
             services.onStorageFailure().accept(e);
+        } catch (ApiException e) {
+            LOG.warn("An fsync has to wait partition={} reason={}", topicPartition(), e.getMessage());
+            refusal = e;
         } catch (RuntimeException e) {
             services.faults().handle("forcing " + topicPartition(), e);
         } finally {
             boolean forced = done;
-            mailbox.submit(() -> forced(forced));
+            ApiException why = refusal;
+            mailbox.submit(() -> forced(forced, why));
         }
     }
 
     /// Inside the mailbox.
-    private void forced(boolean done) {
+    private void forced(boolean done, @Nullable ApiException refusal) {
         if (done && role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
             raise(state.onDurable(durableEnd()), true);
         }
@@ -546,7 +552,7 @@ public final class Partition {
             } else if (done) {
                 tell(step.term(), step.position(), step.callback());
             } else {
-                step.callback().done(storageFailed());
+                step.callback().done(refusal == null ? storageFailed() : refusedByLog(refusal));
             }
         }
     }
@@ -979,10 +985,17 @@ public final class Partition {
             services.onStorageFailure().accept(e);
             return storageFailed();
         } catch (ApiException e) {
-            return log.space().level() == SpaceLevel.FULL
-                    ? new FollowerOutcome.DiskFull()
-                    : new FollowerOutcome.Failed(e.error(), String.valueOf(e.getMessage()));
+            return refusedByLog(e);
         }
+    }
+
+    private FollowerOutcome refusedByLog(ApiException e) {
+        if (log.space().level() == SpaceLevel.FULL) {
+            return new FollowerOutcome.DiskFull();
+        }
+        // A fetcher gives up at a storage error, and retries after others.
+        Errors error = OutOfDescriptorsException.isCauseOf(e) ? Errors.REPLICA_NOT_AVAILABLE : e.error();
+        return new FollowerOutcome.Failed(error, String.valueOf(e.getMessage()));
     }
 
     // --- read ---

@@ -32,7 +32,9 @@ public interface RequestMetrics {
         ERROR,
         SHUTDOWN,
         /// It needed more of a share of the node's memory than there is.
-        MEMORY
+        MEMORY,
+        /// Connections have used up their share of the file descriptors.
+        FILE_DESCRIPTORS
     }
 
     default void connectionOpened(String listener) {}

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.RequestMetrics;
+import io.moldau.common.os.DescriptorBudget;
+import io.moldau.log.storage.OpenFiles;
 import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -13,6 +15,7 @@ import io.moldau.testing.MockTime;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -23,12 +26,19 @@ class AcceptRateTest {
 
     private final MockTime time = new MockTime();
     private ClientQuotasImage quotas = ClientQuotasImage.EMPTY;
+    private final OpenFiles files = new OpenFiles(new DescriptorBudget(100_000, 0), Runnable::run, Duration.ZERO);
     private int accepted;
 
     private EmbeddedChannel listener(int ofNode, ListenerLimits limits) {
         var rates = new ConnectionRates(() -> ofNode, () -> quotas, Runnable::run, 2, 1);
         var channel = new EmbeddedChannel(
-                new AcceptRate("L", () -> limits, rates, RequestMetrics.NONE, time),
+                new AcceptRate(
+                        "L",
+                        () -> limits,
+                        rates,
+                        RequestMetrics.NONE,
+                        time,
+                        new ConnectionDescriptors("L", files, RequestMetrics.NONE)),
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object message) {

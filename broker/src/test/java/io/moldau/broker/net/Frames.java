@@ -15,12 +15,16 @@ final class Frames {
     private Frames() {}
 
     static byte[] request(ApiKey api, short version, int correlationId, Message body) {
+        return request(api, version, correlationId, "tester", body);
+    }
+
+    static byte[] request(ApiKey api, short version, int correlationId, String clientId, Message body) {
         var out = new ByteBufferWritable(256);
         new RequestHeaderData()
                 .setRequestApiKey(api.id())
                 .setRequestApiVersion(version)
                 .setCorrelationId(correlationId)
-                .setClientId("tester")
+                .setClientId(clientId)
                 .write(out, api.requestHeaderVersion(version));
         body.write(out, version);
         ByteBuffer bytes = out.toByteBuffer();

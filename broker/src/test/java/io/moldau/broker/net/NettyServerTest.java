@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.common.os.DescriptorBudget;
 import io.moldau.common.time.SystemTime;
+import io.moldau.log.storage.OpenFiles;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -16,6 +18,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +116,41 @@ class NettyServerTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("THREE")
                 .hasMessageContaining(String.valueOf(one.getPort()));
+    }
+
+    @Test
+    void whenClientsHaveUsedTheirDescriptorsOnlyNodesGetIn() throws IOException {
+        var budget = new DescriptorBudget(144, 0);
+        server.takeDescriptorsFrom(new OpenFiles(budget, Runnable::run, Duration.ZERO));
+        InetSocketAddress address = server.bind(new ListenerConfig("ONE", "PLAINTEXT", "127.0.0.1", 0));
+        var clients = new ArrayList<Socket>();
+        for (int i = 0; i < budget.limit(DescriptorBudget.Use.CLIENTS); i++) {
+            clients.add(connect(address));
+            heartbeat(clients.getLast(), i);
+        }
+        try (Socket silent = connect(address);
+                Socket client = connect(address);
+                Socket node = connect(address)) {
+            node.setTcpNoDelay(true);
+            for (byte one :
+                    Frames.request(ApiKey.HEARTBEAT, (short) 4, 2, "moldau-3-metadata", new HeartbeatRequestData())) {
+                node.getOutputStream().write(one);
+            }
+            var in = new DataInputStream(node.getInputStream());
+            assertThat(in.readNBytes(in.readInt())).startsWith(0, 0, 0, 2);
+            assertThatThrownBy(() -> heartbeat(client, 1)).isInstanceOf(IOException.class);
+            assertThat(silent.getInputStream().read()).isEqualTo(-1);
+            heartbeat(node, 3);
+            heartbeat(clients.getFirst(), 4);
+            assertThat(budget.refusals(DescriptorBudget.Use.CLIENTS)).isEqualTo(2);
+        }
+        for (Socket socket : clients) {
+            socket.close();
+        }
+        server.close();
+        loops.close();
+        assertThat(budget.used(DescriptorBudget.Use.CLIENTS) + budget.used(DescriptorBudget.Use.NODES))
+                .isZero();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -390,7 +391,12 @@ final class LogDirectory implements LogJournal {
     }
 
     private RuntimeException unlessFull(String what, IOException cause) {
-        return DiskException.isFull(cause) ? space.ranOut(cause) : fail(what, cause);
+        return DiskException.isFull(cause) ? space.ranOut(cause) : unlessOutOfDescriptors(what, cause);
+    }
+
+    /// As [#fail], for a step that is repeated if it got no file descriptor.
+    RuntimeException unlessOutOfDescriptors(String what, IOException cause) {
+        return cause instanceof OutOfDescriptorsException shortage ? shortage.asApiException() : fail(what, cause);
     }
 
     @Override

@@ -700,7 +700,7 @@ public final class LogDirs implements AutoCloseable {
             storage.deleteTree(doomed.path());
             return true;
         } catch (IOException e) {
-            throw doomed.owner().fail("Deleting '" + doomed.path() + "' failed", e);
+            throw doomed.owner().unlessOutOfDescriptors("Deleting '" + doomed.path() + "' failed", e);
         }
     }
 

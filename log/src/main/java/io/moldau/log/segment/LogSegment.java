@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Appending, truncating and writing indexes happen under the log's append lock. Looking up and reading happen
 /// on any thread, without a lock, below an end the caller knows from the log's published state. The file stays
-/// open as long as somebody [#retain]s it, also after retention has deleted the segment.
+/// readable as long as somebody [#retain]s it, also after retention has deleted the segment.
 public final class LogSegment {
 
     private static final int LOOKUP_CHUNK = 4096;
@@ -102,7 +102,7 @@ public final class LogSegment {
     private static LogSegment create(LogStorage storage, Path directory, long baseOffset, String suffix, long nowMs)
             throws IOException {
         var path = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG + suffix);
-        var file = storage.open(path, LogStorage.Access.CREATE);
+        var file = storage.openLongLived(path, LogStorage.Access.CREATE);
         if (file.size() > 0) {
             file.truncate(0);
         }
@@ -116,7 +116,7 @@ public final class LogSegment {
     /// Opens an existing segment. Its indexes are loaded on first use.
     public static LogSegment open(LogStorage storage, Path directory, long baseOffset, long nowMs) throws IOException {
         var path = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG);
-        var file = storage.open(path, LogStorage.Access.READ_WRITE);
+        var file = storage.openLongLived(path, LogStorage.Access.READ_WRITE);
         long size = file.size();
         if (size > Integer.MAX_VALUE) {
             file.close();
@@ -237,6 +237,7 @@ public final class LogSegment {
 
     /// Writes batches at the end. They become visible to readers with [#publish].
     public void write(ByteBuffer batches) throws IOException {
+        file.admitWrite();
         try {
             file.write(batches, size);
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.moldau.log.segment;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -565,7 +566,7 @@ final class SparseIndex {
     /// Keeps to the file that has the name now.
     synchronized void hold() throws IOException {
         if (held == null) {
-            held = storage.open(path, LogStorage.Access.CREATE);
+            held = storage.openLongLived(path, LogStorage.Access.CREATE);
         }
     }
 
@@ -573,7 +574,12 @@ final class SparseIndex {
         if (unforced) {
             // First, so that what is written meanwhile is not taken for forced.
             unforced = false;
-            ifThere(LogStorage.Access.READ_WRITE, LogFile::force);
+            try {
+                ifThere(LogStorage.Access.READ_WRITE, LogFile::force);
+            } catch (OutOfDescriptorsException e) {
+                unforced = true;
+                throw e;
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -151,6 +152,12 @@ public final class TransactionIndex {
         }
     }
 
+    /// Opens the file ahead of an abort marker's write, while a failure still changes nothing.
+    public void prepareAppend() throws IOException {
+        entries();
+        openFile().admitWrite();
+    }
+
     void append(CompletedTransaction aborted, long lastStableOffset) throws IOException {
         var before = entries();
         var entry = new Entry(aborted.producerId(), aborted.firstOffset(), aborted.lastOffset(), lastStableOffset);
@@ -194,14 +201,19 @@ public final class TransactionIndex {
         if (unforced && storage.exists(path)) {
             // First, so that what is written meanwhile is not taken for forced.
             unforced = false;
-            openFile().force();
+            try {
+                openFile().force();
+            } catch (OutOfDescriptorsException e) {
+                unforced = true;
+                throw e;
+            }
         }
     }
 
     private synchronized LogFile openFile() throws IOException {
         var open = file;
         if (open == null) {
-            open = storage.open(path, LogStorage.Access.CREATE);
+            open = storage.openLongLived(path, LogStorage.Access.CREATE);
             file = open;
         }
         return open;

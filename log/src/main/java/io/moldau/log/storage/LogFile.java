@@ -28,7 +28,22 @@ public interface LogFile extends Closeable {
     /// bytes is unknown, so the caller must not call again and believe the answer.
     void force() throws IOException;
 
-    /// For sending a region of the file to a socket without copying it.
+    /// Called before a write that may be refused, such as an append of records.
+    ///
+    /// @throws OutOfDescriptorsException if no further file can stay open until its next fsync
+    default void admitWrite() throws IOException {}
+
+    /// Keeps the descriptor open, and [#channel] usable, until [#releaseHold].
+    ///
+    /// @throws OutOfDescriptorsException if too many files are held
+    default void hold() throws IOException {}
+
+    /// One more [#hold] by a caller that has one.
+    default void holdAgain() {}
+
+    default void releaseHold() {}
+
+    /// For sending a region of the file to a socket without copying it. Usable while the file is [held][#hold].
     FileChannel channel();
 
     @Override

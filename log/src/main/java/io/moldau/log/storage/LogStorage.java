@@ -25,6 +25,12 @@ public interface LogStorage {
 
     LogFile open(Path path, Access access) throws IOException;
 
+    /// Opens a file that is kept for long, and of which there may be more than the process has descriptors. It stays
+    /// the same file when this storage renames it.
+    default LogFile openLongLived(Path path, Access access) throws IOException {
+        return open(path, access);
+    }
+
     boolean exists(Path path);
 
     boolean isDirectory(Path path);

@@ -26,7 +26,15 @@ public final class NioLogStorage implements LogStorage {
 
     private final String bootId;
 
+    private final OpenFiles files;
+
+    /// Within the file descriptors of this process.
     public NioLogStorage() {
+        this(OpenFiles.ofProcess());
+    }
+
+    public NioLogStorage(OpenFiles files) {
+        this.files = files;
         this.bootId = readBootId();
     }
 
@@ -42,6 +50,15 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public LogFile open(Path path, Access access) throws IOException {
+        return files.withDescriptor(path, () -> openNow(path, access));
+    }
+
+    @Override
+    public LogFile openLongLived(Path path, Access access) throws IOException {
+        return files.open(path, access, NioLogStorage::openNow);
+    }
+
+    static LogFile openNow(Path path, Access access) throws IOException {
         var channel = switch (access) {
             case READ -> FileChannel.open(path, StandardOpenOption.READ);
             case READ_WRITE -> FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -64,7 +81,7 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public List<String> list(Path directory) throws IOException {
         var names = new ArrayList<String>();
-        try (var stream = Files.newDirectoryStream(directory)) {
+        try (var stream = files.withDescriptor(directory, () -> Files.newDirectoryStream(directory))) {
             for (var entry : stream) {
                 names.add(entry.getFileName().toString());
             }
@@ -112,12 +129,17 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        files.names()
+                .rename(
+                        from,
+                        to,
+                        () -> Files.move(
+                                from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        Files.deleteIfExists(path);
+        files.names().delete(path, () -> Files.deleteIfExists(path));
     }
 
     @Override
@@ -125,10 +147,14 @@ public final class NioLogStorage implements LogStorage {
         if (!Files.exists(directory)) {
             return;
         }
-        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+        files.withDescriptor(directory, () -> deleteBelow(directory));
+    }
+
+    private Path deleteBelow(Path directory) throws IOException {
+        return Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
+                delete(file);
                 return FileVisitResult.CONTINUE;
             }
 
@@ -146,8 +172,11 @@ public final class NioLogStorage implements LogStorage {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (var channel =
+                files.withDescriptor(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
             channel.force(true);
+        } catch (OutOfDescriptorsException e) {
+            throw e;
         } catch (IOException e) {
             throw new DiskException(directory, "fsync", e);
         }
@@ -156,8 +185,8 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public byte[] readAll(Path path) throws IOException {
         try {
-            return Files.readAllBytes(path);
-        } catch (NoSuchFileException e) {
+            return files.withDescriptor(path, () -> Files.readAllBytes(path));
+        } catch (NoSuchFileException | OutOfDescriptorsException e) {
             throw e;
         } catch (IOException e) {
             throw new DiskException(path, "read", e);

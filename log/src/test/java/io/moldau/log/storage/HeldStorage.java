@@ -16,7 +16,7 @@ public final class HeldStorage {
     public HeldStorage(LogStorage beneath, Predicate<Path> holds) {
         storage = (LogStorage) Proxy.newProxyInstance(
                 LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (self, method, arguments) -> {
-                    if (method.getName().equals("open") && holds.test((Path) arguments[0])) {
+                    if (method.getName().startsWith("open") && holds.test((Path) arguments[0])) {
                         held.countDown();
                         free.await();
                     }

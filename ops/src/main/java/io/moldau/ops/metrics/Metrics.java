@@ -1098,6 +1098,22 @@ final class Metrics {
     static final MetricDefinition OPEN_FILES = gauge("process_open_fds", "File descriptors it has.");
     static final MetricDefinition MAX_FILES =
             gauge("process_max_fds", "File descriptors the process may have (`ulimit -n`).");
+    static final MetricDefinition DESCRIPTORS_USED = gauge(
+            "moldau_file_descriptors_used",
+            "File descriptors in the budget, by use: `segments`, `clients`, and `nodes` beyond the clients' share.",
+            "use");
+    static final MetricDefinition DESCRIPTORS_LIMIT = gauge(
+            "moldau_file_descriptors_limit",
+            "How many each use may have. Segments get what clients' connections leave.",
+            "use");
+    static final MetricDefinition DESCRIPTORS_REFUSED = counter(
+            "moldau_file_descriptors_refused_total",
+            "Connections (`clients`), and reads and writes (`segments`), that were refused for lack of descriptors.",
+            "use");
+    static final MetricDefinition IDLE_FILES_CLOSED =
+            counter("moldau_log_files_closed_total", "Idle segment and index files closed to free their descriptors.");
+    static final MetricDefinition IDLE_FILES_REOPENED =
+            counter("moldau_log_files_reopened_total", "Such files that were needed again.");
     static final MetricDefinition CPU_SECONDS = counter("process_cpu_seconds_total", "Processor time of the process.");
     static final MetricDefinition RESIDENT =
             gauge("process_resident_memory_bytes", "Memory of the machine it takes up; where Linux tells.");
@@ -1117,6 +1133,11 @@ final class Metrics {
                 "The process, as Prometheus' client libraries call it",
                 OPEN_FILES,
                 MAX_FILES,
+                DESCRIPTORS_USED,
+                DESCRIPTORS_LIMIT,
+                DESCRIPTORS_REFUSED,
+                IDLE_FILES_CLOSED,
+                IDLE_FILES_REOPENED,
                 CPU_SECONDS,
                 RESIDENT,
                 DISK_READ,

@@ -2,12 +2,15 @@ package io.moldau.ops.metrics;
 
 import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.moldau.common.os.DescriptorBudget;
+import io.moldau.log.storage.OpenFiles;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,7 @@ final class ProcessSource implements MetricSource {
             into.add(Metrics.MAX_FILES, system.getMaxFileDescriptorCount());
             into.add(Metrics.CPU_SECONDS, system.getProcessCpuTime() / 1e9);
         }
+        collectDescriptors(OpenFiles.ofProcess(), into);
         tell(STATUS, "VmRSS:", 1 << 10, Metrics.RESIDENT, into);
         tell(IO, "read_bytes:", 1, Metrics.DISK_READ, into);
         tell(IO, "write_bytes:", 1, Metrics.DISK_WRITTEN, into);
@@ -42,6 +46,21 @@ final class ProcessSource implements MetricSource {
                     collector.getCollectionTime() / 1e3,
                     collector.getName());
         }
+    }
+
+    private static void collectDescriptors(OpenFiles files, Samples into) {
+        DescriptorBudget budget = files.budget();
+        for (DescriptorBudget.Use use : DescriptorBudget.Use.values()) {
+            String label = use.name().toLowerCase(Locale.ROOT);
+            into.add(Metrics.DESCRIPTORS_USED, budget.used(use), label);
+            into.add(Metrics.DESCRIPTORS_LIMIT, budget.limit(use), label);
+            // Which of the refused connections was a node's is not known.
+            if (use != DescriptorBudget.Use.NODES) {
+                into.add(Metrics.DESCRIPTORS_REFUSED, budget.refusals(use), label);
+            }
+        }
+        into.add(Metrics.IDLE_FILES_CLOSED, files.closedCount());
+        into.add(Metrics.IDLE_FILES_REOPENED, files.reopenedCount());
     }
 
     /// What Linux says in a line of one of its files; nothing where there is none, or it may not be read.

@@ -318,6 +318,8 @@ public final class Diagnosis {
                             + " Kafka 2.1, does it use SASL on a PLAINTEXT listener, or features that are not"
                             + " built yet?" + look;
                 case "too_many_connections" -> "Raise max.connections, or find who opens so many." + look;
+                case "file_descriptors" ->
+                    "Raise the limit of open files (ulimit -n) and restart it, or find who opens so many." + look;
                 case "too_many_connections_per_ip" ->
                     "Raise max.connections.per.ip or max.connections.per.ip.overrides, or find who opens so" + " many."
                             + look;

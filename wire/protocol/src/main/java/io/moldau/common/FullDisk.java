@@ -1,5 +1,6 @@
 package io.moldau.common;
 
+import io.moldau.common.os.SystemError;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +9,9 @@ public final class FullDisk {
 
     private FullDisk() {}
 
-    /// Whether this failure says that the volume, or what this user may have of it, is full. Java has no type for it,
-    /// only the text that the operating system's error stands for.
+    /// Whether this failure says that the volume, or what this user may have of it, is full.
     public static boolean says(IOException failure) {
-        String reason = failure.getMessage();
-        return reason != null && (reason.contains("No space left on device") || reason.contains("Disk quota exceeded"));
+        return SystemError.DISK_FULL.matches(failure);
     }
 
     /// Whether the failure, or what it stems from, says so.
