@@ -339,7 +339,9 @@ final class BrokerSettings {
     /// Bytes of the newest records kept in memory.
     long tailCacheBytes() {
         long given = config.get(MoldauKeys.TAIL_CACHE_BYTES);
-        return given >= 0 ? given : Math.min(heapBytes / 8, 64L * MEBIBYTE);
+        return given >= 0
+                ? given
+                : Math.min(heapBytes / 8, Math.clamp(heapBytes / 32, 32L * MEBIBYTE, 256L * MEBIBYTE));
     }
 
     TopicCreator.Defaults topicDefaults() {

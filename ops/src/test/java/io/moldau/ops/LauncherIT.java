@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -173,6 +174,50 @@ class LauncherIT {
     void versionAndHelpStartNothing() throws Exception {
         assertThat(run(Map.of(), "version").output()).startsWith("Moldau ");
         assertThat(run(Map.of(), "help").output()).contains("--data DIR", "--config FILE", "MOLDAU_HEAP");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256m, 2, -Xms64m -Xmx64m -XX:MaxDirectMemorySize=64m -XX:+UseSerialGC",
+        "2g, 4, -Xms256m -Xmx256m -XX:MaxDirectMemorySize=256m -XX:+UseG1GC",
+        "64g, 2, -Xms256m -Xmx1024m -XX:MaxDirectMemorySize=1024m -XX:+UseSerialGC -Xmn16m",
+        "32g, 16, -Xms256m -Xmx4096m -XX:MaxDirectMemorySize=4096m -XX:+UseG1GC",
+        "512g, 128, -Xms256m -Xmx16384m -XX:MaxDirectMemorySize=16384m -XX:+UseG1GC"
+    })
+    void memoryFollowsTheMachine(String memory, int processors, String expected) throws Exception {
+        String machine = "-XX:MaxRAM=" + memory + " -XX:ActiveProcessorCount=" + processors;
+        assertThat(jvmOptions(Map.of("MOLDAU_JVM_OPTS", machine))).contains(expected);
+        assertThat(jvmOptions(Map.of("MOLDAU_JVM_OPTS", machine, "MOLDAU_HEAP", "300m")))
+                .contains("-Xms300m -Xmx300m -XX:MaxDirectMemorySize=300m");
+    }
+
+    /// What the launcher passes to a JVM that only prints it.
+    private String jvmOptions(Map<String, String> environment) throws Exception {
+        Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        var all = new HashMap<>(environment);
+        all.put("JAVA_HOME", folder.resolve("jdk").toString());
+        return run(all, "start").output();
+    }
+
+    @Test
+    void theUsersGarbageCollectorReplacesOurs() throws Exception {
+        assertThat(run(Map.of("MOLDAU_JVM_OPTS", "-XX:+UseZGC"), "version").status())
+                .isZero();
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC"), "completion")
+                        .output())
+                .doesNotContain("garbage collectors");
+    }
+
+    @Test
+    void itRunsWithoutHome() throws Exception {
+        var builder = new ProcessBuilder(NodeProcess.launcher().toString(), "java-home").redirectErrorStream(true);
+        builder.environment().remove("HOME");
+        var process = builder.start();
+        assertThat(process.inputReader().readLine()).startsWith("/").doesNotContain("unbound");
+        assertThat(process.waitFor()).isZero();
     }
 
     private record Result(int status, String output) {}

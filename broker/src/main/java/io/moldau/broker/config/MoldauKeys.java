@@ -37,8 +37,9 @@ public final class MoldauKeys {
     public static final ConfigKey<Long> TAIL_CACHE_BYTES = ConfigKey.of(
                     "moldau.tail.cache.bytes", ConfigType.longAtLeast(-1))
             .defaultTo(-1L)
-            .describedAs("Memory for the newest records of partitions that are read at their end, so that many "
-                    + "consumers share one copy; -1 takes an eighth of the heap's size, at most 64 MiB.");
+            .describedAs(
+                    "Memory for the newest records of partitions that are read at their end, so that many "
+                            + "consumers share one copy; -1 takes an eighth of the heap's size up to 32 MiB, and above a heap of 1 GiB a 32nd up to 256 MiB.");
 
     public static final ConfigKey<Integer> TAIL_CACHE_PARTITION_BYTES = ConfigKey.of(
                     "moldau.tail.cache.partition.bytes", ConfigType.intAtLeast(0))

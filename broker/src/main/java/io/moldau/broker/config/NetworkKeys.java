@@ -80,7 +80,7 @@ public final class NetworkKeys {
             .defaultTo(3)
             .importance(HIGH)
             .describedAs(
-                    "Number of event loops that read, handle and answer requests; unset, one per processor " + "core.");
+                    "Number of event loops that read, handle and answer requests; unset, one per processor core, and at most one for each 16 MiB of direct memory.");
 
     public static final ConfigKey<Integer> BACKGROUND_THREADS = ConfigKey.of(
                     "background.threads", ConfigType.intAtLeast(1))
@@ -91,8 +91,8 @@ public final class NetworkKeys {
     public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = ConfigKey.of(
                     "queued.max.request.bytes", ConfigType.anyLong())
             .defaultTo(-1L)
-            .describedAs("Most bytes of requests in progress before the node stops reading; -1 derives it from the "
-                    + "memory the node has.");
+            .describedAs(
+                    "Most bytes of clients' requests being received or appended before the node stops reading from producers; -1 takes a quarter of direct memory.");
 
     public static final ConfigKey<Integer> SOCKET_LISTEN_BACKLOG_SIZE = ConfigKey.of(
                     "socket.listen.backlog.size", ConfigType.intAtLeast(1))
@@ -110,7 +110,8 @@ public final class NetworkKeys {
                     "socket.request.max.bytes", ConfigType.intAtLeast(1))
             .defaultTo(104_857_600)
             .importance(HIGH)
-            .describedAs("Largest request accepted; a bigger one closes its connection.");
+            .describedAs(
+                    "Largest request accepted; a bigger one closes its connection, and so does one that is larger than half of direct memory.");
 
     public static final ConfigKey<Integer> SOCKET_SEND_BUFFER_BYTES = ConfigKey.of(
                     "socket.send.buffer.bytes", ConfigType.anyInt())
