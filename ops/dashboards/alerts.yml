@@ -277,6 +277,22 @@ groups:
         annotations:
           summary: "The heap of {{ $labels.instance }} is full"
           description: "It collects garbage all the time. Give it more with `MOLDAU_HEAP`."
+      - alert: MoldauMemoryShareFilling
+        expr: "moldau_memory_share_used_bytes{share=~\"producer_states|partitions|groups|offsets|transactions|connections|sessions\"} / moldau_memory_share_limit_bytes > 0.85"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The memory for {{ $labels.share }} on {{ $labels.instance }} is nearly used up"
+          description: "At the limit the node refuses new ones. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
+      - alert: MoldauMemoryRefusals
+        expr: "increase(moldau_memory_share_refusals_total[5m]) > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests for lack of memory for {{ $labels.share }}"
+          description: "The node's log has the sizes. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
       - alert: MoldauLeadersUneven
         expr: "max(kafka_controller_kafkacontroller_preferredreplicaimbalancecount) / max(kafka_controller_kafkacontroller_globalpartitioncount) > 0.3"
         for: 30m

@@ -609,6 +609,46 @@ tests:
               summary: "The heap of a:9644 is full"
               description: "It collects garbage all the time. Give it more with `MOLDAU_HEAP`."
   - interval: 30s
+    name: MoldauMemoryShareFilling
+    input_series:
+      - series: "moldau_memory_share_used_bytes{instance=\"a:9644\",share=\"groups\"}"
+        values: "50x4 90x20"
+      - series: "moldau_memory_share_limit_bytes{instance=\"a:9644\",share=\"groups\"}"
+        values: "100x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauMemoryShareFilling
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MoldauMemoryShareFilling
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              share: "groups"
+            exp_annotations:
+              summary: "The memory for groups on a:9644 is nearly used up"
+              description: "At the limit the node refuses new ones. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
+  - interval: 30s
+    name: MoldauMemoryRefusals
+    input_series:
+      - series: "moldau_memory_share_refusals_total{instance=\"a:9644\",share=\"offsets\"}"
+        values: "0x4 3x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauMemoryRefusals
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MoldauMemoryRefusals
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+              share: "offsets"
+            exp_annotations:
+              summary: "a:9644 refuses requests for lack of memory for offsets"
+              description: "The node's log has the sizes. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
+  - interval: 30s
     name: MoldauLeadersUneven
     input_series:
       - series: "kafka_controller_kafkacontroller_preferredreplicaimbalancecount{instance=\"a:9644\"}"

@@ -38,6 +38,7 @@ import io.moldau.broker.scrub.ScrubThread;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.metadata.event.ThreadEventLoop;
@@ -181,7 +182,9 @@ final class BrokerRole {
         this.coordinators = new Coordinators(
                 config, settings, services, base, replicas.partitions(), topicCreator, registrar::brokerEpoch);
         this.fetchSessions = new FetchSessions(
-                config.get(ReplicationKeys.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS), services.random());
+                config.get(ReplicationKeys.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS),
+                services.random(),
+                services.memory().share(MemoryUse.SESSIONS));
         this.shareDelivery = new ShareDelivery(config, services, base, coordinators.shareGroupState());
     }
 
@@ -361,6 +364,7 @@ final class BrokerRole {
                 .addAllLogDirs(MetadataRecords.ids(onlineDirectoryIds()))
                 .addAllCordonedLogDirs(MetadataRecords.ids(
                         CordonedDirectories.ids(directoryIds, config.get(LogKeys.CORDONED_LOG_DIRS))))
+                .setPartitionMemoryBytes(services.memory().largestLimit(MemoryUse.PARTITIONS))
                 .setPreviousBrokerEpoch(logDirs.previousBrokerEpoch());
         evidence.addTo(request);
         for (Endpoint endpoint : Advertised.endpoints(config, base.listeners().bound())) {

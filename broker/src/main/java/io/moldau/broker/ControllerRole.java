@@ -21,6 +21,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Timer;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.MetadataQuorumConfig;
@@ -269,7 +270,9 @@ final class ControllerRole implements AutoCloseable {
                 Math.max(2, electionTimeout),
                 config.get(ClusterKeys.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
                 config.get(ClusterKeys.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS),
-                settings.controller().withLogins(settings.logins(services.random())),
+                settings.controller()
+                        .withMetadataMemory(services.memory().share(MemoryUse.PARTITIONS))
+                        .withLogins(settings.logins(services.random())),
                 Map.of());
         try {
             DirectorySpace.makeRoomToStart(services.storage(), config.metadataLogDir());

@@ -59,6 +59,7 @@ final class Coordinators {
     private final NodeServices services;
     private final NodeBase base;
     private final PartitionRegistry partitions;
+    private final CoordinatorMemories memories;
     private final PeerBrokerRequests brokerRequests;
     private final ShareCoordination shares;
     private final TransactionVerification verification;
@@ -81,6 +82,7 @@ final class Coordinators {
         this.services = services;
         this.base = base;
         this.partitions = partitions;
+        this.memories = new CoordinatorMemories(config.nodeId(), services.memory());
         this.brokerRequests = base.closings()
                 .opened(
                         "connections to brokers",
@@ -89,7 +91,8 @@ final class Coordinators {
                                 Objects.requireNonNullElse(config.interBrokerListener(), ""),
                                 base.peers().brokers(),
                                 base.cache()::image));
-        this.shares = new ShareCoordination(config, settings, services, base, partitions, topics, brokerRequests);
+        this.shares = new ShareCoordination(
+                config, settings, services, base, partitions, topics, brokerRequests, memories.shareStates);
         this.verification = makeVerification();
         this.groups = makeGroups(settings);
         this.shareGroups = new ShareGroupCoordinator(groups, shares.state(), services.time(), base.background());
@@ -161,7 +164,8 @@ final class Coordinators {
         GroupCoordinatorConfig groupConfig = settings.groups();
         CoordinatorRuntime<GroupShard> runtime = new CoordinatorRuntime<>(
                 OffsetsTopic.NAME,
-                partition -> new GroupShard(groupConfig, services.random(), surroundings),
+                partition ->
+                        new GroupShard(groupConfig, services.random(), surroundings, memories.groups, memories.offsets),
                 new CoordinatorRuntime.Services(
                         new PartitionCoordinatorLog(partitions),
                         new GroupRecordDecoder(),
@@ -207,7 +211,8 @@ final class Coordinators {
                         base.cache()::image,
                         services.meters().transactions(),
                         config.get(NetworkKeys.REQUEST_TIMEOUT_MS),
-                        config.get(TransactionKeys.TRANSACTION_STATE_LOG_NUM_PARTITIONS)));
+                        config.get(TransactionKeys.TRANSACTION_STATE_LOG_NUM_PARTITIONS)),
+                memories.transactions);
     }
 
     GroupCoordinator groups() {
@@ -235,6 +240,7 @@ final class Coordinators {
     List<MetadataPublisher> publishers() {
         return List.of(
                 brokerRequests,
+                memories,
                 shares.publisher(),
                 new GroupMetadataPublisher(config.nodeId(), groups),
                 new TransactionMetadataPublisher(config.nodeId(), transactions));

@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.ConfigResolver;
-import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
@@ -68,9 +67,7 @@ public final class Node implements AutoCloseable {
 
     private Node(NodeConfig config, NodeServices services) {
         this.config = config;
-        long queuedBytes = config.get(NetworkKeys.QUEUED_MAX_REQUEST_BYTES);
-        this.services =
-                queuedBytes > 0 ? services.withMemory(services.memory().withRequestBytes(queuedBytes)) : services;
+        this.services = services.sizedBy(config);
         this.settings = new BrokerSettings(config, services.memory().heapBytes());
         this.access = closings.opened("audit trail", new AccessControl(config, services));
     }

@@ -86,6 +86,10 @@ record NodeBase(
                 config.find(SaslKeys.TOKEN_SECRET_KEY),
                 background,
                 services.hazards());
+        closings.opened(
+                        "upkeep of the memory budget",
+                        new MemoryUpkeep(config.nodeId(), services.memory(), cache::image, time, timer, background))
+                .schedule();
         access.writeTo(cache::image, peers.brokers());
         return new NodeBase(
                 closings,

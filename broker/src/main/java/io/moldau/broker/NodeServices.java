@@ -1,6 +1,8 @@
 package io.moldau.broker;
 
 import io.moldau.broker.config.LogLevels;
+import io.moldau.broker.config.NetworkKeys;
+import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.coordinator.group.GroupEvents;
 import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
 import io.moldau.broker.coordinator.transaction.TransactionMetrics;
@@ -12,6 +14,7 @@ import io.moldau.broker.telemetry.ClientMetricsReceiver;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
@@ -149,6 +152,16 @@ public record NodeServices(
 
     public NodeServices withMemory(MemoryBudget other) {
         return new NodeServices(time, random, storage, meters, observers, logLevels, faults, hazards, other);
+    }
+
+    /// With the budget that the node's settings ask for; these services themselves if they have it.
+    public NodeServices sizedBy(NodeConfig config) {
+        long queuedBytes = config.get(NetworkKeys.QUEUED_MAX_REQUEST_BYTES);
+        MemoryBudget sized = memory.withRequestBytes(queuedBytes);
+        return sized.share(MemoryUse.REQUESTS).limit()
+                        == memory.share(MemoryUse.REQUESTS).limit()
+                ? this
+                : withMemory(sized);
     }
 
     private static void log(Hazards.Raised hazard, boolean active) {

@@ -5,6 +5,7 @@ import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.ShareCoordinatorKeys;
 import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.share.CoordinatedShareState;
 import io.moldau.broker.coordinator.share.ShareCoordinator;
@@ -51,11 +52,12 @@ final class ShareCoordination {
             NodeBase base,
             PartitionRegistry partitions,
             TopicCreator topics,
-            PeerBrokerRequests brokers) {
+            PeerBrokerRequests brokers,
+            CoordinatorMemory memory) {
         this.config = config;
         this.base = base;
         this.log = new PartitionCoordinatorLog(partitions);
-        this.coordinator = base.closings().opened("share coordinator", makeCoordinator(settings, services));
+        this.coordinator = base.closings().opened("share coordinator", makeCoordinator(settings, services, memory));
         APIS.forEach(api -> serveLocally(api, brokers));
         this.state = base.closings()
                 .opened(
@@ -72,7 +74,7 @@ final class ShareCoordination {
                                 config.get(NetworkKeys.REQUEST_TIMEOUT_MS))));
     }
 
-    private ShareCoordinator makeCoordinator(BrokerSettings settings, NodeServices services) {
+    private ShareCoordinator makeCoordinator(BrokerSettings settings, NodeServices services, CoordinatorMemory memory) {
         return new ShareCoordinator(
                 settings.shares(),
                 new CoordinatorRuntime.Services(
@@ -89,7 +91,8 @@ final class ShareCoordination {
                         config.get(ShareCoordinatorKeys.WRITE_TIMEOUT_MS)),
                 base.cache()::image,
                 (partition, offset) -> base.background().execute(() -> prune(partition, offset)),
-                config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS));
+                config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS),
+                memory);
     }
 
     private void prune(int partition, long offset) {

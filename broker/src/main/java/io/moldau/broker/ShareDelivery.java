@@ -12,6 +12,7 @@ import io.moldau.broker.share.ShareGroupState;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartitions;
 import io.moldau.broker.share.ShareSessions;
+import io.moldau.common.memory.MemoryUse;
 import java.util.Objects;
 
 /// What a broker does for share groups as the leader of partitions, put together.
@@ -52,7 +53,10 @@ final class ShareDelivery {
         this.sessions = base.closings()
                 .opened(
                         "share sessions",
-                        new ShareSessions(config.get(GroupKeys.GROUP_SHARE_MAX_SHARE_SESSIONS), partitions));
+                        new ShareSessions(
+                                config.get(GroupKeys.GROUP_SHARE_MAX_SHARE_SESSIONS),
+                                partitions,
+                                services.memory().share(MemoryUse.SESSIONS)));
     }
 
     ShareSessions sessions() {

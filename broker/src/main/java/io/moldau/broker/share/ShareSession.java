@@ -28,6 +28,12 @@ public final class ShareSession {
     /// A partition as share consumers name it.
     public record PartitionId(Uuid topicId, int partition) {}
 
+    private static final int SESSION_BYTES = 600;
+    private static final int PARTITION_BYTES = 160;
+
+    /// What the cache has counted for it; changed under the cache's monitor.
+    volatile long countedBytes;
+
     private final Key key;
     private final SharePartitions sharePartitions;
 
@@ -86,6 +92,13 @@ public final class ShareSession {
             topic.partitions().forEach(partition -> fetched.remove(new PartitionId(topic.topicId(), partition)));
         }
         return fetched.size() - entered.size() <= MOST_UNSERVED;
+    }
+
+    /// An estimate of its heap.
+    synchronized long bytes() {
+        return SESSION_BYTES
+                + 2L * (key.groupId().length() + key.memberId().length())
+                + (long) PARTITION_BYTES * Math.max(fetched.size(), entered.size());
     }
 
     synchronized int size() {

@@ -2,6 +2,8 @@ package io.moldau.broker.share;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +20,17 @@ public final class ShareSessions implements AutoCloseable {
     private static final long EVICTABLE_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final int most;
+    private final MemoryShare memory;
     private final SharePartitions partitions;
     private final Map<ShareSession.Key, ShareSession> sessions = new HashMap<>();
     private long evictions;
 
     public ShareSessions(int most, SharePartitions partitions) {
+        this(most, partitions, MemoryShare.unlimited(MemoryUse.SESSIONS));
+    }
+
+    public ShareSessions(int most, SharePartitions partitions, MemoryShare memory) {
+        this.memory = memory;
         this.most = most;
         this.partitions = partitions;
     }
@@ -36,6 +44,9 @@ public final class ShareSessions implements AutoCloseable {
         ShareSession evicted = null;
         synchronized (this) {
             before = sessions.remove(key);
+            if (before != null) {
+                count(before, 0);
+            }
             if (before == null && sessions.size() >= most) {
                 evicted = evict(nowNanos);
             }
@@ -58,8 +69,36 @@ public final class ShareSessions implements AutoCloseable {
                         Errors.SHARE_SESSION_LIMIT_REACHED,
                         "this broker has " + most + " share sessions already (group.share.max.share.sessions)"));
         sessions.remove(silent.key());
+        count(silent, 0);
         evictions++;
         return silent;
+    }
+
+    private void count(ShareSession session, long bytes) {
+        memory.reserve(bytes - session.countedBytes);
+        session.countedBytes = bytes;
+    }
+
+    /// Counts what a request has added to the session or removed from it. Share consumers cannot do without a session,
+    /// so they may exceed the share by half.
+    ///
+    /// @throws ApiException SHARE_SESSION_LIMIT_REACHED if it has outgrown that; the session is then closed
+    public void resized(ShareSession session) {
+        long bytes = session.bytes();
+        if (bytes == session.countedBytes) {
+            return;
+        }
+        synchronized (this) {
+            if (!session.equals(sessions.get(session.key()))) {
+                return;
+            }
+            if (bytes < session.countedBytes || memory.fits(bytes - session.countedBytes - memory.limit() / 2)) {
+                count(session, bytes);
+                return;
+            }
+        }
+        var _ = close(session);
+        throw new ApiException(Errors.SHARE_SESSION_LIMIT_REACHED, memory.refuse());
     }
 
     /// The member's session, which goes on by one request.
@@ -91,6 +130,7 @@ public final class ShareSessions implements AutoCloseable {
     public CompletableFuture<Void> close(ShareSession session) {
         synchronized (this) {
             sessions.remove(session.key(), session);
+            count(session, 0);
         }
         return session.close();
     }
@@ -123,6 +163,7 @@ public final class ShareSessions implements AutoCloseable {
         List<ShareSession> left;
         synchronized (this) {
             left = List.copyOf(sessions.values());
+            left.forEach(session -> count(session, 0));
             sessions.clear();
         }
         left.forEach(ShareSession::close);

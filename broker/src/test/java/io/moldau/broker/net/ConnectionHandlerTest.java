@@ -50,7 +50,6 @@ class ConnectionHandlerTest {
     private boolean answerAtOnce = true;
     private NetworkMemory network = NetworkMemory.of(8 << 20);
     private RequestMemory memory = network.clients.frames();
-    private RequestMemory strangers = network.unauthenticated;
     private LoginState login = LoginState.of(false);
 
     private final Deadlines deadlines = new Deadlines() {
@@ -75,7 +74,6 @@ class ConnectionHandlerTest {
     private void use(NetworkMemory other) {
         network = other;
         memory = other.clients.frames();
-        strangers = other.unauthenticated;
     }
 
     private void pass(int seconds) {

@@ -1,5 +1,7 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.record.UserScramCredentialRecord;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param features the levels that a new cluster finalizes
 /// @param mutationQuota how far back quotas on changes look
 /// @param logins what it knows of logging in
+/// @param metadataMemory this node's share of the heap for metadata
 public record ControllerSettings(
         int defaultPartitions,
         int defaultReplicationFactor,
@@ -36,7 +39,10 @@ public record ControllerSettings(
         @Nullable String interBrokerListener,
         Map<String, Short> features,
         MutationWindow mutationQuota,
-        Logins logins) {
+        Logins logins,
+        MemoryShare metadataMemory) {
+
+    private static final MemoryShare ANY_MEMORY = MemoryShare.unlimited(MemoryUse.PARTITIONS);
 
     /// @param tokens how long delegation tokens live
     /// @param initialUsers credentials for SCRAM that a new cluster has from its first record on
@@ -53,6 +59,38 @@ public record ControllerSettings(
         public String toString() {
             return "Logins[" + tokens + ", initialUsers=" + initialUsers.size() + "]";
         }
+    }
+
+    /// Without a bound on the size of the metadata.
+    public ControllerSettings(
+            int defaultPartitions,
+            int defaultReplicationFactor,
+            boolean deleteTopicEnable,
+            boolean uncleanLeaderElection,
+            int minInsyncReplicas,
+            boolean flushedDurability,
+            long brokerSessionTimeoutMs,
+            long maxIdleIntervalMs,
+            LeaderBalance balance,
+            @Nullable String interBrokerListener,
+            Map<String, Short> features,
+            MutationWindow mutationQuota,
+            Logins logins) {
+        this(
+                defaultPartitions,
+                defaultReplicationFactor,
+                deleteTopicEnable,
+                uncleanLeaderElection,
+                minInsyncReplicas,
+                flushedDurability,
+                brokerSessionTimeoutMs,
+                maxIdleIntervalMs,
+                balance,
+                interBrokerListener,
+                features,
+                mutationQuota,
+                logins,
+                ANY_MEMORY);
     }
 
     /// Without delegation tokens and users of its own.
@@ -175,7 +213,8 @@ public record ControllerSettings(
                 interBrokerListener,
                 features,
                 mutationQuota,
-                logins);
+                logins,
+                metadataMemory);
     }
 
     private ControllerSettings with(
@@ -193,7 +232,8 @@ public record ControllerSettings(
                 interBrokerListener,
                 features,
                 mutationQuota,
-                logins);
+                logins,
+                metadataMemory);
     }
 
     public ControllerSettings withLogins(Logins newLogins) {
@@ -210,6 +250,25 @@ public record ControllerSettings(
                 interBrokerListener,
                 features,
                 mutationQuota,
-                newLogins);
+                newLogins,
+                metadataMemory);
+    }
+
+    public ControllerSettings withMetadataMemory(MemoryShare share) {
+        return new ControllerSettings(
+                defaultPartitions,
+                defaultReplicationFactor,
+                deleteTopicEnable,
+                uncleanLeaderElection,
+                minInsyncReplicas,
+                flushedDurability,
+                brokerSessionTimeoutMs,
+                maxIdleIntervalMs,
+                balance,
+                interBrokerListener,
+                features,
+                mutationQuota,
+                logins,
+                share);
     }
 }

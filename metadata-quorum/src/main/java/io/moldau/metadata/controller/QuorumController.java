@@ -105,6 +105,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private final ControllerMetrics metrics;
     private final FaultHandler faults;
 
+    private final MetadataAdmission admission;
     private final CreateTopics createTopics;
     private final DeleteTopics deleteTopics;
     private final CreatePartitions createPartitions;
@@ -337,6 +339,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.metrics = metrics;
         this.faults = faults;
         this.watch = new BrokerWatch(nodeId, settings.interBrokerListener(), probe, this::signal, time, hazards);
+        this.admission = new MetadataAdmission(nodeId, settings.metadataMemory());
         var placer = new StripedReplicaPlacer();
         this.createTopics = new CreateTopics(settings, placer, validator, describer, random);
         this.deleteTopics = new DeleteTopics(settings);
@@ -368,7 +371,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<CreateTopicsResponseData> createTopics(
             ControllerContext context, CreateTopicsRequestData request) {
-        return submit(
+        return submitGrowing(
                 "createTopics",
                 context,
                 image -> createTopics.plan(image, request, quota(image, context, CreateTopics.STRICT_QUOTA_VERSION)));
@@ -390,11 +393,17 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<CreatePartitionsResponseData> createPartitions(
             ControllerContext context, CreatePartitionsRequestData request) {
-        return submit(
+        return submitGrowing(
                 "createPartitions",
                 context,
                 image -> createPartitions.plan(
                         image, request, quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION)));
+    }
+
+    /// For an operation by which clients add to the metadata.
+    private <T> CompletableFuture<T> submitGrowing(
+            String name, ControllerContext context, Function<MetadataImage, ControllerResult<T>> plan) {
+        return submit(name, context, image -> admission.admit(image, plan.apply(image)));
     }
 
     /// What the client may still create and delete; on the event loop.
@@ -410,19 +419,19 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<IncrementalAlterConfigsResponseData> incrementalAlterConfigs(
             ControllerContext context, IncrementalAlterConfigsRequestData request) {
-        return submit("incrementalAlterConfigs", context, image -> alterConfigs.incremental(image, request));
+        return submitGrowing("incrementalAlterConfigs", context, image -> alterConfigs.incremental(image, request));
     }
 
     @Override
     public CompletableFuture<AlterConfigsResponseData> alterConfigs(
             ControllerContext context, AlterConfigsRequestData request) {
-        return submit("alterConfigs", context, image -> alterConfigs.replacing(image, request));
+        return submitGrowing("alterConfigs", context, image -> alterConfigs.replacing(image, request));
     }
 
     @Override
     public CompletableFuture<CreateAclsResponseData> createAcls(
             ControllerContext context, CreateAclsRequestData request) {
-        return submit("createAcls", context, image -> createAcls.plan(image, request));
+        return submitGrowing("createAcls", context, image -> createAcls.plan(image, request));
     }
 
     @Override
@@ -434,13 +443,13 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<AlterUserScramCredentialsResponseData> alterUserScramCredentials(
             ControllerContext context, AlterUserScramCredentialsRequestData request) {
-        return submit("alterUserScramCredentials", context, image -> alterScramCredentials.plan(image, request));
+        return submitGrowing("alterUserScramCredentials", context, image -> alterScramCredentials.plan(image, request));
     }
 
     @Override
     public CompletableFuture<CreateDelegationTokenResponseData> createDelegationToken(
             ControllerContext context, CreateDelegationTokenRequestData request) {
-        return submit(
+        return submitGrowing(
                 "createDelegationToken",
                 context,
                 image -> delegationTokens.create(
@@ -468,7 +477,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<AlterClientQuotasResponseData> alterClientQuotas(
             ControllerContext context, AlterClientQuotasRequestData request) {
-        return submit("alterClientQuotas", context, image -> alterClientQuotas.plan(image, request));
+        return submitGrowing("alterClientQuotas", context, image -> alterClientQuotas.plan(image, request));
     }
 
     @Override
@@ -480,7 +489,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public CompletableFuture<AlterPartitionReassignmentsResponseData> alterPartitionReassignments(
             ControllerContext context, AlterPartitionReassignmentsRequestData request) {
-        return submit(
+        return submitGrowing(
                 "alterPartitionReassignments", context, image -> alterPartitionReassignments.plan(image, request));
     }
 
@@ -719,6 +728,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         }
         deactivate("a new epoch begins");
         epoch = readyEpoch;
+        admission.forget();
         base = quorum.applied().image();
         long now = time.nanoseconds();
         // Nobody knows what the last controller heard: everyone starts with a full session, and has caught up when it

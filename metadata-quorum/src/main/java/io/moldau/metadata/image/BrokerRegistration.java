@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param logDirs the directories that are online
 /// @param cordonedLogDirs those that are to get no new replicas (KIP-1066)
 /// @param fullLogDirs those that take no records of clients, for their disk is full
+/// @param partitionMemoryBytes the heap it has for metadata and its replicas; 0 if it has not said
 public record BrokerRegistration(
         int id,
         long epoch,
@@ -32,7 +33,36 @@ public record BrokerRegistration(
         List<Uuid> logDirs,
         List<Uuid> cordonedLogDirs,
         List<Uuid> fullLogDirs,
-        Map<String, VersionRange> features) {
+        Map<String, VersionRange> features,
+        long partitionMemoryBytes) {
+
+    /// Of a broker that has not said how much memory it has.
+    public BrokerRegistration(
+            int id,
+            long epoch,
+            Uuid incarnationId,
+            List<Endpoint> listeners,
+            @Nullable String rack,
+            boolean fenced,
+            boolean inControlledShutdown,
+            List<Uuid> logDirs,
+            List<Uuid> cordonedLogDirs,
+            List<Uuid> fullLogDirs,
+            Map<String, VersionRange> features) {
+        this(
+                id,
+                epoch,
+                incarnationId,
+                listeners,
+                rack,
+                fenced,
+                inControlledShutdown,
+                logDirs,
+                cordonedLogDirs,
+                fullLogDirs,
+                features,
+                0);
+    }
 
     public static BrokerRegistration from(RegisterBrokerRecord record) {
         return new BrokerRegistration(
@@ -46,7 +76,8 @@ public record BrokerRegistration(
                 MetadataRecords.uuids(record.getLogDirsList()),
                 MetadataRecords.uuids(record.getCordonedLogDirsList()),
                 MetadataRecords.uuids(record.getFullLogDirsList()),
-                features(record.getFeaturesList()));
+                features(record.getFeaturesList()),
+                record.getPartitionMemoryBytes());
     }
 
     static Map<String, VersionRange> features(List<FeatureRange> ranges) {
@@ -81,7 +112,8 @@ public record BrokerRegistration(
                         ? MetadataRecords.uuids(change.getCordonedLogDirsList())
                         : cordonedLogDirs,
                 change.getReplaceFullLogDirs() ? MetadataRecords.uuids(change.getFullLogDirsList()) : fullLogDirs,
-                features);
+                features,
+                partitionMemoryBytes);
     }
 
     public RegisterBrokerRecord toRecord() {
@@ -90,6 +122,7 @@ public record BrokerRegistration(
                 .setBrokerEpoch(epoch)
                 .setIncarnationId(MetadataRecords.id(incarnationId))
                 .setFenced(fenced)
+                .setPartitionMemoryBytes(partitionMemoryBytes)
                 .setInControlledShutdown(inControlledShutdown)
                 .addAllLogDirs(MetadataRecords.ids(logDirs))
                 .addAllCordonedLogDirs(MetadataRecords.ids(cordonedLogDirs))

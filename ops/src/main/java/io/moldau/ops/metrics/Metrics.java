@@ -207,9 +207,25 @@ final class Metrics {
     static final MetricDefinition READING_PAUSES =
             counter("moldau_connections_reading_pauses_total", "How often reading was paused.", LISTENER);
     static final MetricDefinition REQUEST_MEMORY =
-            gauge("moldau_request_memory_bytes", "Bytes of requests that were read and are not answered.");
+            gauge("moldau_request_memory_bytes", "Bytes of clients' requests that are being received or appended.");
     static final MetricDefinition REQUEST_MEMORY_LIMIT =
             gauge("moldau_request_memory_limit_bytes", "Above this nothing is read (`queued.max.request.bytes`).");
+    static final MetricDefinition MEMORY_SHARE_USED = gauge(
+            "moldau_memory_share_used_bytes",
+            "What is counted in each share of the memory budget ([limits.md](limits.md#memory)).",
+            "share");
+    static final MetricDefinition MEMORY_SHARE_LIMIT = gauge(
+            "moldau_memory_share_limit_bytes",
+            "The limit of each share. Those of state depend on what the others take.",
+            "share");
+    static final MetricDefinition MEMORY_SHARE_REFUSALS = counter(
+            "moldau_memory_share_refusals_total",
+            "Requests, or parts of them, that were refused because the share was used up.",
+            "share");
+    static final MetricDefinition MEMORY_SHARE_EVICTIONS = counter(
+            "moldau_memory_share_evictions_total",
+            "Producer states, sessions and connections that were evicted to free the share.",
+            "share");
     static final MetricDefinition UNSENT =
             gauge("moldau_unsent_response_bytes", "Bytes of answers that peers have not taken yet.");
     static final MetricDefinition NETTY_POOLED =
@@ -239,6 +255,10 @@ final class Metrics {
                 READING_PAUSES,
                 REQUEST_MEMORY,
                 REQUEST_MEMORY_LIMIT,
+                MEMORY_SHARE_USED,
+                MEMORY_SHARE_LIMIT,
+                MEMORY_SHARE_REFUSALS,
+                MEMORY_SHARE_EVICTIONS,
                 UNSENT,
                 NETTY_POOLED,
                 NETTY_DIRECT,

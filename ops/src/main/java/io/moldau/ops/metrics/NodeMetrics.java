@@ -48,19 +48,20 @@ public final class NodeMetrics implements AutoCloseable {
         this.rates = new LiveRates(
                 () -> new LiveRates.Counters(traffic.counted(), requests.counted(), requests.connections()),
                 services.time());
-        this.services = services.withMeters(
-                new NodeServices.Meters(
-                        requests,
-                        logs,
-                        quorum,
-                        quorum,
-                        coordinators,
-                        coordinators,
-                        transactions,
-                        traffic,
-                        logins,
-                        clients),
-                List.of(partitions));
+        this.services = services.sizedBy(config)
+                .withMeters(
+                        new NodeServices.Meters(
+                                requests,
+                                logs,
+                                quorum,
+                                quorum,
+                                coordinators,
+                                coordinators,
+                                transactions,
+                                traffic,
+                                logins,
+                                clients),
+                        List.of(partitions));
     }
 
     /// What the node is to be started with.
@@ -132,6 +133,7 @@ public final class NodeMetrics implements AutoCloseable {
         List<MetricSource> sources = new ArrayList<>(List.of(
                 new ClusterSource(view, version, reached::get),
                 new HazardSource(hazards()),
+                new MemorySource(services.memory()),
                 new ProcessSource(),
                 new CertificateSource(view.certificates()),
                 requests,

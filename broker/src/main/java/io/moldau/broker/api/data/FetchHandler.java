@@ -96,6 +96,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             abandoned.giveUp(context.inExecutor());
         }
         Errors error;
+        long bytes;
         synchronized (session) {
             error = session.isClosed()
                     ? Errors.FETCH_SESSION_ID_NOT_FOUND
@@ -108,6 +109,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
                 update(session, request);
                 session.advanceEpoch();
             }
+            bytes = session.bytes();
+        }
+        if (error == Errors.NONE && !sessions.resized(session, bytes)) {
+            error = Errors.FETCH_SESSION_ID_NOT_FOUND;
         }
         if (error != Errors.NONE) {
             refuse(context, error);

@@ -22,6 +22,13 @@ final class FetchSession {
     static final int INITIAL_EPOCH = 0;
     static final int FINAL_EPOCH = -1;
 
+    private static final int SESSION_BYTES = 400;
+    private static final int PARTITION_BYTES = 200;
+
+    /// What the cache has counted for it; changed under the cache's monitor.
+    volatile long countedBytes;
+
+    private long bytes = SESSION_BYTES;
     private final boolean usesTopicIds;
     private final boolean privileged;
     private final long createdNanos;
@@ -121,6 +128,9 @@ final class FetchSession {
     /// The session's entry for a partition, made if it is not there, and queued for a look.
     FetchedPartition put(FetchedPartition.Key key) {
         FetchedPartition entry = partitions.computeIfAbsent(key, it -> new FetchedPartition(this, it));
+        if (partitions.size() > size) {
+            bytes += weight(key);
+        }
         size = partitions.size();
         enqueue(entry);
         return entry;
@@ -130,9 +140,19 @@ final class FetchSession {
     FetchedPartition remove(FetchedPartition.Key key) {
         FetchedPartition entry = partitions.remove(key);
         if (entry != null) {
+            bytes -= weight(key);
             forget(entry);
         }
         return entry;
+    }
+
+    private static long weight(FetchedPartition.Key key) {
+        return PARTITION_BYTES + 2L * key.topic().length();
+    }
+
+    /// An estimate of its heap; under its monitor, or before it is shared.
+    long bytes() {
+        return bytes;
     }
 
     private void forget(FetchedPartition entry) {

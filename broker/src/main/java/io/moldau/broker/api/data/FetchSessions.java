@@ -1,5 +1,7 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The sessions of all clients, at most so many (`max.incremental.fetch.session.cache.slots`).
 ///
-/// When all slots are taken a new session gets one only from a session that has not been used for two minutes, or
+/// When all slots or their memory are taken a new session gets one only from a session that has not been used for two
+/// minutes, or
 /// has existed for as long and is worth less: a client's beside a follower's, a small one beside a larger one. Else
 /// the client goes on without a session. Guarded by its own monitor, which is taken before a session's.
 public final class FetchSessions {
@@ -16,11 +19,17 @@ public final class FetchSessions {
     private static final long EVICTABLE_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final int slots;
+    private final MemoryShare memory;
     private final RandomGenerator random;
     private final Map<Integer, FetchSession> sessions = new HashMap<>();
     private long evictions;
 
     public FetchSessions(int slots, RandomGenerator random) {
+        this(slots, random, MemoryShare.unlimited(MemoryUse.SESSIONS));
+    }
+
+    public FetchSessions(int slots, RandomGenerator random, MemoryShare memory) {
+        this.memory = memory;
         this.slots = slots;
         this.random = random;
     }
@@ -32,15 +41,23 @@ public final class FetchSessions {
     /// Gives the session an id if there is room for it.
     boolean admit(FetchSession session, long nowNanos) {
         FetchSession evicted = null;
+        long bytes = session.bytes();
         synchronized (this) {
-            if (sessions.size() >= slots) {
+            boolean lacksMemory = !fits(session, bytes);
+            if (lacksMemory || sessions.size() >= slots) {
                 evicted = evictable(session, nowNanos);
-                if (evicted == null) {
+                if (evicted == null || !fits(session, bytes - evicted.countedBytes)) {
+                    if (lacksMemory) {
+                        memory.refuse();
+                    }
                     return false;
                 }
                 sessions.remove(evicted.id());
+                count(evicted, 0);
                 evictions++;
+                memory.countEvictions(lacksMemory ? 1 : 0);
             }
+            count(session, bytes);
             int id;
             do {
                 id = random.nextInt(1, Integer.MAX_VALUE);
@@ -53,6 +70,38 @@ public final class FetchSessions {
             evicted.close();
         }
         return true;
+    }
+
+    /// Followers may have as much again, so that consumers cannot take their sessions away.
+    private boolean fits(FetchSession session, long more) {
+        return more <= 0 || memory.fits(session.privileged() ? more - memory.limit() : more);
+    }
+
+    private void count(FetchSession session, long bytes) {
+        memory.reserve(bytes - session.countedBytes);
+        session.countedBytes = bytes;
+    }
+
+    /// Counts what a request has added to the session or removed from it.
+    ///
+    /// @param bytes its weight now
+    /// @return false if it has outgrown the share and is ended; its client then begins again
+    boolean resized(FetchSession session, long bytes) {
+        if (bytes == session.countedBytes) {
+            return true;
+        }
+        synchronized (this) {
+            if (!session.equals(sessions.get(session.id()))) {
+                return true;
+            }
+            if (fits(session, bytes - session.countedBytes)) {
+                count(session, bytes);
+                return true;
+            }
+        }
+        memory.countEvictions(1);
+        remove(session.id());
+        return false;
     }
 
     private @Nullable FetchSession evictable(FetchSession candidate, long nowNanos) {
@@ -84,6 +133,9 @@ public final class FetchSessions {
         FetchSession removed;
         synchronized (this) {
             removed = sessions.remove(id);
+            if (removed != null) {
+                count(removed, 0);
+            }
         }
         if (removed != null) {
             removed.close();

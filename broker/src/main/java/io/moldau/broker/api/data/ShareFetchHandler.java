@@ -94,6 +94,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
                     "the session names more than " + ShareSession.MOST_UNSERVED
                             + " partitions that this broker has not served it; fetch each from its leader");
         }
+        services.sessions().resized(session);
     }
 
     private static Map<PartitionId, List<Acknowledgement>> acknowledgements(ShareFetchRequestData request) {

@@ -11,6 +11,7 @@ import io.moldau.wire.message.JoinGroupResponseData;
 import io.moldau.wire.message.JoinGroupResponseData.JoinGroupResponseMember;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -190,6 +191,10 @@ public final class ClassicGroup implements Group {
 
     boolean isPending(String memberId) {
         return pendingJoinMembers.contains(memberId);
+    }
+
+    Set<String> pendingJoinMembers() {
+        return Collections.unmodifiableSet(pendingJoinMembers);
     }
 
     int pendingJoinCount() {

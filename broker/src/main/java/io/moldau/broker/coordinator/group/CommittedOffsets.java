@@ -3,12 +3,14 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.Claim;
 import io.moldau.common.time.Durations;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitResponseData;
@@ -50,6 +52,8 @@ final class CommittedOffsets {
     private static final long NO_PRODUCER = -1L;
     private static final long INVALID_OFFSET = -1L;
     private static final int NO_EPOCH = -1;
+    /// Beyond the offset itself; a transaction with one offset also has tables of its own.
+    private static final int PENDING_BYTES = 400;
 
     /// An offset committed in a transaction that is open.
     ///
@@ -58,6 +62,9 @@ final class CommittedOffsets {
     private record Pending(CommittedOffset offset, long order, boolean current) {}
 
     private final Timeline timeline;
+    private final ShardMemory memory;
+    private final TimelineMap.Watcher<TopicPartition, CommittedOffset> weighOffsets;
+    private final TimelineMap.Watcher<TopicPartition, Pending> weighPending;
     private final GroupTable groups;
     private final ClassicGroups classic;
     private final GroupCoordinatorConfig config;
@@ -74,7 +81,16 @@ final class CommittedOffsets {
 
     private long commits;
 
-    CommittedOffsets(Timeline timeline, GroupTable groups, ClassicGroups classic, GroupCoordinatorConfig config) {
+    CommittedOffsets(
+            Timeline timeline,
+            GroupTable groups,
+            ClassicGroups classic,
+            GroupCoordinatorConfig config,
+            ShardMemory memory) {
+        this.memory = memory;
+        this.weighOffsets = TimelineMap.weighing(memory, GroupWeights::ofOffset);
+        this.weighPending = TimelineMap.weighing(
+                memory, (partition, it) -> PENDING_BYTES + GroupWeights.ofOffset(partition, it.offset()));
         this.timeline = timeline;
         this.groups = groups;
         this.classic = classic;
@@ -95,6 +111,7 @@ final class CommittedOffsets {
             CoordinatorResult.Builder out) {
         Group.CommitCheck check;
         try {
+            admit(request, transactional);
             check = validateCommit(context, request, transactional, nowMs, out);
         } catch (ApiException refused) {
             var told = inVersion(refused.error(), transactional, context.apiVersion());
@@ -137,6 +154,45 @@ final class CommittedOffsets {
             response.topics().add(topicResponse);
         }
         out.then(Completion.answer(reply, response, error -> commitError(request, commitStoreError(error))));
+    }
+
+    /// A commit that only moves offsets which the group has is never refused, unless it is pending beside them.
+    private void admit(OffsetCommitRequestData request, boolean transactional) {
+        var group = groups.find(request.groupId());
+        if (group == null && request.generationIdOrMemberEpoch() >= 0) {
+            return; // It is refused for the unknown group.
+        }
+        if (group == null && !groups.admission().admits(null, 2 * ShardMemory.ofText(request.groupId()))) {
+            throw new ApiException(
+                    Errors.INVALID_COMMIT_OFFSET_SIZE, groups.admission().refuse());
+        }
+        var claim = group == null ? Claim.NEW : Claim.GROWTH;
+        long bytes = growth(request, null);
+        if (memory.admits(claim, bytes)) {
+            return;
+        }
+        long net = growth(request, offsets.get(request.groupId()));
+        if (net > 0 ? !memory.admits(claim, net) : transactional && !memory.admits(Claim.UPKEEP, bytes)) {
+            throw new ApiException(Errors.INVALID_COMMIT_OFFSET_SIZE, memory.refuse());
+        }
+    }
+
+    /// @param replaced the offsets whose place the request's may take
+    private static long growth(
+            OffsetCommitRequestData request, @Nullable TimelineMap<TopicPartition, CommittedOffset> replaced) {
+        long bytes = 0;
+        for (var topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                var before = replaced == null
+                        ? null
+                        : replaced.get(new TopicPartition(topic.name(), partition.partitionIndex()));
+                bytes += Math.max(
+                        0,
+                        GroupWeights.ofOffset(topic.name(), partition.committedMetadata())
+                                - (before == null ? 0 : GroupWeights.ofOffset(topic.name(), before.metadata())));
+            }
+        }
+        return bytes;
     }
 
     /// Producers before version 6 of TxnOffsetCommit know the generations of classic groups only.
@@ -455,7 +511,7 @@ final class CommittedOffsets {
         } else {
             groupsOfProducers.computeIfAbsent(producerId, id -> new HashSet<>()).add(groupId);
             pending.computeIfAbsent(groupId, id -> new HashMap<>())
-                    .computeIfAbsent(producerId, id -> new TimelineMap<>(timeline))
+                    .computeIfAbsent(producerId, id -> new TimelineMap<>(timeline, weighPending))
                     .put(partition, new Pending(offset, ++commits, true));
         }
     }
@@ -508,7 +564,8 @@ final class CommittedOffsets {
 
     /// The last commit of a partition in the log is the one that counts, whenever its transaction ends.
     private void put(String groupId, TopicPartition partition, CommittedOffset offset, long order) {
-        offsets.computeIfAbsent(groupId, id -> new TimelineMap<>(timeline)).put(partition, offset);
+        offsets.computeIfAbsent(groupId, id -> new TimelineMap<>(timeline, weighOffsets))
+                .put(partition, offset);
         for (var ofProducer : pendingOf(groupId).values()) {
             var it = ofProducer.get(partition);
             if (it != null && it.current() && it.order() < order) {

@@ -28,10 +28,12 @@ import io.moldau.broker.coordinator.group.generated.StreamsGroupTargetAssignment
 import io.moldau.broker.coordinator.group.generated.StreamsGroupTargetAssignmentMetadataKey;
 import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyKey;
 import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
 import io.moldau.common.ApiError;
@@ -78,6 +80,8 @@ public final class GroupShard implements CoordinatorShard {
     private final Timeline timeline = new Timeline();
     private final GroupCoordinatorConfig config;
     private final GroupSurroundings surroundings;
+    private final GroupAdmission admission;
+    private final ShardMemory offsetMemory;
     private final GroupTable groups;
     private final ClassicGroups classic;
     private final ConsumerGroups consumers;
@@ -89,9 +93,20 @@ public final class GroupShard implements CoordinatorShard {
     private final CommittedOffsets offsets;
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
+        this(config, random, surroundings, CoordinatorMemory.unlimited(), CoordinatorMemory.unlimited());
+    }
+
+    public GroupShard(
+            GroupCoordinatorConfig config,
+            RandomGenerator random,
+            GroupSurroundings surroundings,
+            CoordinatorMemory groupMemory,
+            CoordinatorMemory offsetMemory) {
+        this.admission = new GroupAdmission(new ShardMemory(groupMemory));
+        this.offsetMemory = new ShardMemory(offsetMemory);
         this.config = config;
         this.surroundings = surroundings;
-        this.groups = new GroupTable(timeline);
+        this.groups = new GroupTable(timeline, admission);
         this.classic = new ClassicGroups(groups, config, surroundings.events(), random);
         var memory = new ConsumerGroupMemory();
         var planner = new ConsumerGroupPlanner(config.consumer(), surroundings, memory);
@@ -103,7 +118,7 @@ public final class GroupShard implements CoordinatorShard {
         this.streams = new StreamsGroups(groups, surroundings);
         this.describer = new GroupDescriber(groups, planner);
         this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
-        this.offsets = new CommittedOffsets(timeline, groups, classic, config);
+        this.offsets = new CommittedOffsets(timeline, groups, classic, config, this.offsetMemory);
     }
 
     /// Plans an operation; where it is refused, nothing of the plan remains.
@@ -143,6 +158,10 @@ public final class GroupShard implements CoordinatorShard {
         return planned(reply, (error, text) -> joinError("", error), out -> {
             var refused = classic.refusal(request);
             var group = populatedConsumerGroup(request.groupId());
+            if (refused == Errors.NONE) {
+                admission.admitJoin(groups.find(request.groupId()), request);
+                admission.changed(request.groupId());
+            }
             if (refused != Errors.NONE) {
                 out.answer(reply, joinError(request.memberId(), refused));
             } else if (!groups.admitsClassic(request.groupId())) {
@@ -162,11 +181,27 @@ public final class GroupShard implements CoordinatorShard {
         return planned(reply, (error, text) -> syncError(error), out -> {
             var group = populatedConsumerGroup(request.groupId());
             if (group == null) {
+                admitAssignments(request);
                 classic.sync(request, reply, nowMs, out);
             } else {
                 classicMembers.sync(group, request, reply, out);
             }
         });
+    }
+
+    /// Only a leader's SyncGroup has any.
+    private void admitAssignments(SyncGroupRequestData request) {
+        var group = groups.classic(request.groupId());
+        if (group != null && !request.assignments().isEmpty()) {
+            long bytes = request.assignments().stream()
+                            .mapToLong(it -> it.assignment().length)
+                            .sum()
+                    - group.members().stream()
+                            .mapToLong(it -> it.assignment().length)
+                            .sum();
+            admission.admit(group, bytes);
+            admission.changed(request.groupId());
+        }
     }
 
     CoordinatorResult heartbeat(HeartbeatRequestData request, Reply<HeartbeatResponseData> reply) {
@@ -185,6 +220,7 @@ public final class GroupShard implements CoordinatorShard {
         var out = new CoordinatorResult.Builder();
         var group = populatedConsumerGroup(request.groupId());
         if (group == null) {
+            admission.changed(request.groupId());
             classic.leave(request, reply, nowMs, out);
         } else {
             classicMembers.leave(group, request, reply, nowMs, out);
@@ -199,8 +235,13 @@ public final class GroupShard implements CoordinatorShard {
             Reply<ConsumerGroupHeartbeatResponseData> reply,
             Reply<RegexQuestion> regexes,
             long nowMs) {
-        return planned(
-                reply, ConsumerGroups::error, out -> consumers.heartbeat(context, request, reply, regexes, nowMs, out));
+        return planned(reply, ConsumerGroups::error, out -> {
+            boolean subscribes = request.subscribedTopicNames() != null
+                    || request.subscribedTopicRegex() != null
+                    || request.rackId() != null;
+            admission.admitHeartbeat(groups.find(request.groupId()), request.memberEpoch(), subscribes, request);
+            consumers.heartbeat(context, request, reply, regexes, nowMs, out);
+        });
     }
 
     CoordinatorResult streamsHeartbeat(
@@ -208,7 +249,18 @@ public final class GroupShard implements CoordinatorShard {
             StreamsGroupHeartbeatRequestData request,
             Reply<StreamsHeartbeat> reply,
             long nowMs) {
-        return planned(reply, StreamsHeartbeat::error, out -> streams.heartbeat(context, request, reply, nowMs, out));
+        return planned(reply, StreamsHeartbeat::error, out -> {
+            boolean offsets = request.taskOffsets() != null || request.taskEndOffsets() != null;
+            admission.admitHeartbeat(
+                    groups.find(request.groupId()),
+                    request.memberEpoch(),
+                    offsets || request.clientTags() != null,
+                    request);
+            if (offsets) {
+                admission.changed(request.groupId());
+            }
+            streams.heartbeat(context, request, reply, nowMs, out);
+        });
     }
 
     CoordinatorResult storeTopologyDescription(
@@ -372,6 +424,7 @@ public final class GroupShard implements CoordinatorShard {
         var out = new CoordinatorResult.Builder();
         switch (timer) {
             case GroupTimer.SessionTimeout session -> {
+                admission.changed(session.groupId());
                 switch (groups.find(session.groupId())) {
                     case ConsumerGroup _ -> consumers.onSessionTimeout(session, nowMs, out);
                     case ShareGroup group -> shares.groups().onSessionTimeout(group, session, out);
@@ -379,9 +432,18 @@ public final class GroupShard implements CoordinatorShard {
                     case null, default -> classic.onSessionTimeout(session, nowMs, out);
                 }
             }
-            case GroupTimer.InitialRebalance initial -> classic.onInitialRebalance(initial, nowMs, out);
-            case GroupTimer.JoinTimeout join -> classic.onJoinTimeout(join, nowMs, out);
-            case GroupTimer.SyncTimeout sync -> classic.onSyncTimeout(sync, nowMs, out);
+            case GroupTimer.InitialRebalance initial -> {
+                admission.changed(initial.groupId());
+                classic.onInitialRebalance(initial, nowMs, out);
+            }
+            case GroupTimer.JoinTimeout join -> {
+                admission.changed(join.groupId());
+                classic.onJoinTimeout(join, nowMs, out);
+            }
+            case GroupTimer.SyncTimeout sync -> {
+                admission.changed(sync.groupId());
+                classic.onSyncTimeout(sync, nowMs, out);
+            }
             case GroupTimer.RevocationTimeout revocation -> {
                 if (groups.find(revocation.groupId()) instanceof StreamsGroup group) {
                     streams.onRevocationTimeout(group, revocation, out);
@@ -501,7 +563,15 @@ public final class GroupShard implements CoordinatorShard {
     }
 
     @Override
+    public void settle() {
+        admission.settle(groups, streams.memory());
+        offsetMemory.publish();
+    }
+
+    @Override
     public CoordinatorResult onUnloaded(Errors error) {
+        admission.release();
+        offsetMemory.release();
         var out = new CoordinatorResult.Builder();
         classic.onUnloaded(error, out);
         return out.build();

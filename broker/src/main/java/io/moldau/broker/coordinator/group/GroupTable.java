@@ -10,8 +10,15 @@ final class GroupTable {
 
     private final TimelineMap<String, Group> groups;
 
-    GroupTable(Timeline timeline) {
-        this.groups = new TimelineMap<>(timeline);
+    private final GroupAdmission admission;
+
+    GroupTable(Timeline timeline, GroupAdmission admission) {
+        this.admission = admission;
+        this.groups = new TimelineMap<>(timeline, (groupId, _, _) -> admission.changed(groupId));
+    }
+
+    GroupAdmission admission() {
+        return admission;
     }
 
     TimelineMap<String, Group> map() {

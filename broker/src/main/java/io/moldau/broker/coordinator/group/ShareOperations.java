@@ -43,8 +43,12 @@ final class ShareOperations {
             Reply<ShareGroupHeartbeatResponseData> reply,
             Reply<InitializeShareGroupStateRequestData> founder,
             long nowMs) {
-        return GroupShard.planned(
-                reply, ShareGroups::error, out -> members.heartbeat(context, request, reply, founder, nowMs, out));
+        return GroupShard.planned(reply, ShareGroups::error, out -> {
+            boolean subscribes = request.subscribedTopicNames() != null || request.rackId() != null;
+            groups.admission()
+                    .admitHeartbeat(groups.find(request.groupId()), request.memberEpoch(), subscribes, request);
+            members.heartbeat(context, request, reply, founder, nowMs, out);
+        });
     }
 
     /// See [ShareOffsets#onFounded].
@@ -66,9 +70,10 @@ final class ShareOperations {
             AlterShareGroupOffsetsRequestData request,
             Reply<Plan<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateRequestData>> reply) {
         return GroupShard.planned(
-                reply,
-                (error, text) -> new Plan<>(ShareOffsets.alterError(error, text), null),
-                out -> offsets.alter(request, reply, out));
+                reply, (error, text) -> new Plan<>(ShareOffsets.alterError(error, text), null), out -> {
+                    groups.admission().admit(groups.find(request.groupId()), GroupWeights.ofRequest(request));
+                    offsets.alter(request, reply, out);
+                });
     }
 
     CoordinatorResult deleteOffsets(

@@ -30,6 +30,9 @@ public interface CoordinatorShard {
     /// The whole log has been replayed; the shard starts to serve.
     CoordinatorResult onLoaded(long nowMs);
 
+    /// A round of operations is over: the shard counts what they changed in the node's memory budget.
+    default void settle() {}
+
     /// The shard will not serve again: whoever waits is told the error.
     CoordinatorResult onUnloaded(Errors error);
 

@@ -69,7 +69,7 @@ final class ShardRunner<S extends CoordinatorShard> {
         this.shard = shard;
         this.services = services;
         this.nextRefusalLogNanos = services.time().nanoseconds();
-        this.mailbox = new ShardMailbox(this::write, services.faults());
+        this.mailbox = new ShardMailbox(this::endRound, services.faults());
         this.timers = new ShardTimers(services.timer(), services.time(), this::onTimerFired);
     }
 
@@ -327,7 +327,14 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     // ---- writing ----
 
-    /// The end of a round: what its operations decided goes to the log.
+    private void endRound() {
+        write();
+        if (status == Status.ACTIVE) {
+            shard.settle();
+        }
+    }
+
+    /// What the operations decided goes to the log.
     private void write() {
         while (appending == null && status == Status.ACTIVE) {
             var batch = toAppend.pollFirst();

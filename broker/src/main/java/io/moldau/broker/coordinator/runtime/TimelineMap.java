@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A map with a latest and a committed state, see [Timeline]. Owned by the shard's mailbox.
@@ -34,8 +35,33 @@ public final class TimelineMap<K, V> {
     private final Map<K, V> latest = new HashMap<>();
     private final Map<K, ArrayDeque<Change<K, V>>> uncommitted = new HashMap<>();
 
+    private final @Nullable Watcher<K, V> watcher;
+
+    /// Hears of every change of the latest state, also of those that take an earlier one back.
+    @FunctionalInterface
+    public interface Watcher<K, V> {
+        void changed(K key, @Nullable V before, @Nullable V after);
+    }
+
     public TimelineMap(Timeline timeline) {
+        this(timeline, null);
+    }
+
+    public TimelineMap(Timeline timeline, @Nullable Watcher<K, V> watcher) {
         this.timeline = timeline;
+        this.watcher = watcher;
+    }
+
+    /// A watcher that keeps the sum of the entries' weights in `memory`.
+    public static <K, V> Watcher<K, V> weighing(ShardMemory memory, ToLongBiFunction<K, V> weight) {
+        return (key, before, after) -> memory.add((after == null ? 0 : weight.applyAsLong(key, after))
+                - (before == null ? 0 : weight.applyAsLong(key, before)));
+    }
+
+    private void changed(K key, @Nullable V before, @Nullable V after) {
+        if (watcher != null) {
+            watcher.changed(key, before, after);
+        }
     }
 
     public @Nullable V get(K key) {
@@ -56,13 +82,16 @@ public final class TimelineMap<K, V> {
     }
 
     public void put(K key, V value) {
-        remember(key, latest.put(key, value));
+        V previous = latest.put(key, value);
+        remember(key, previous);
+        changed(key, previous, value);
     }
 
     public @Nullable V remove(K key) {
         V previous = latest.remove(key);
         if (previous != null) {
             remember(key, previous);
+            changed(key, previous, null);
         }
         return previous;
     }
@@ -140,10 +169,7 @@ public final class TimelineMap<K, V> {
             }
         }
         V previous = change.previous();
-        if (previous == null) {
-            latest.remove(change.key());
-        } else {
-            latest.put(change.key(), previous);
-        }
+        V undone = previous == null ? latest.remove(change.key()) : latest.put(change.key(), previous);
+        changed(change.key(), undone, previous);
     }
 }

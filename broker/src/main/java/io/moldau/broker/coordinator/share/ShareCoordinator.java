@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.share;
 
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.runtime.Effect;
@@ -43,6 +44,16 @@ public final class ShareCoordinator implements AutoCloseable {
             Supplier<MetadataImage> image,
             Pruner pruner,
             int defaultPartitions) {
+        this(config, services, image, pruner, defaultPartitions, CoordinatorMemory.unlimited());
+    }
+
+    public ShareCoordinator(
+            ShareCoordinatorConfig config,
+            CoordinatorRuntime.Services services,
+            Supplier<MetadataImage> image,
+            Pruner pruner,
+            int defaultPartitions,
+            CoordinatorMemory memory) {
         this.image = image;
         this.time = services.time();
         this.defaultPartitions = defaultPartitions;
@@ -51,7 +62,8 @@ public final class ShareCoordinator implements AutoCloseable {
                 partition -> new ShareStateShard(
                         config,
                         (topicId, index) -> image.get().topics().partition(topicId, index) != null,
-                        offset -> pruner.deleteBefore(partition, offset)),
+                        offset -> pruner.deleteBefore(partition, offset),
+                        memory),
                 services);
     }
 

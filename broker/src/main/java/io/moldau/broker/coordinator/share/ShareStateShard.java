@@ -1,10 +1,12 @@
 package io.moldau.broker.coordinator.share;
 
 import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
@@ -17,6 +19,7 @@ import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.Claim;
 import io.moldau.wire.message.DeleteShareGroupStateRequestData;
 import io.moldau.wire.message.DeleteShareGroupStateResponseData;
 import io.moldau.wire.message.InitializeShareGroupStateRequestData;
@@ -43,11 +46,17 @@ final class ShareStateShard implements CoordinatorShard {
         boolean exist(Uuid topicId, int partition);
     }
 
+    /// The heap of a state, here and as a share partition at its leader, and of each of its batches.
+    private static final int STATE_BYTES = 1000;
+
+    private static final int BATCH_BYTES = 40;
+
     private final ShareCoordinatorConfig config;
     private final Partitions partitions;
     private final LongConsumer prune;
     private final Timeline timeline = new Timeline();
-    private final TimelineMap<SharePartitionKey, ShareState> states = new TimelineMap<>(timeline);
+    private final TimelineMap<SharePartitionKey, ShareState> states;
+    private final ShardMemory memory;
     private final NeededOffsets needed = new NeededOffsets();
 
     /// Whether anything was written since the last cold snapshots but these.
@@ -55,6 +64,16 @@ final class ShareStateShard implements CoordinatorShard {
 
     /// @param prune is told below which offset the log is not needed
     ShareStateShard(ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune) {
+        this(config, partitions, prune, CoordinatorMemory.unlimited());
+    }
+
+    ShareStateShard(
+            ShareCoordinatorConfig config, Partitions partitions, LongConsumer prune, CoordinatorMemory nodeMemory) {
+        this.memory = new ShardMemory(nodeMemory);
+        this.states = new TimelineMap<>(
+                timeline,
+                TimelineMap.weighing(
+                        memory, (key, state) -> weight(key, state.batches().size())));
         this.config = config;
         this.partitions = partitions;
         this.prune = prune;
@@ -68,6 +87,15 @@ final class ShareStateShard implements CoordinatorShard {
 
     int size() {
         return states.size();
+    }
+
+    private static long weight(SharePartitionKey key, int batches) {
+        return STATE_BYTES + 2 * ShardMemory.ofText(key.groupId()) + (long) BATCH_BYTES * batches;
+    }
+
+    @Override
+    public void settle() {
+        memory.publish();
     }
 
     // ---- requests ----
@@ -93,6 +121,8 @@ final class ShareStateShard implements CoordinatorShard {
                     Errors.COORDINATOR_NOT_AVAILABLE,
                     "This coordinator remembers as many partitions of share groups as it may, " + config.maxStates()
                             + ". Delete groups that are not used.");
+        } else if (state == null && !memory.admits(Claim.GROWTH, weight(key, 0))) {
+            refusal = new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, memory.refuse());
         }
         var api = ShareStateApi.INITIALIZE;
         if (refusal.isFailure()) {
@@ -124,6 +154,11 @@ final class ShareStateShard implements CoordinatorShard {
         if (!refusal.isFailure()
                 && question.stateBatches().stream().anyMatch(it -> it.lastOffset() < it.firstOffset())) {
             refusal = new ApiError(Errors.INVALID_REQUEST, "A state batch ends before it begins.");
+        } else if (!refusal.isFailure()
+                && !memory.admits(
+                        Claim.UPKEEP,
+                        (long) BATCH_BYTES * question.stateBatches().size())) {
+            refusal = new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, memory.refuse());
         }
         if (state == null || refusal.isFailure()) {
             return answer(api, key, reply, api.result(key.partition(), refusal), null);
@@ -397,6 +432,7 @@ final class ShareStateShard implements CoordinatorShard {
 
     @Override
     public CoordinatorResult onUnloaded(Errors error) {
+        memory.release();
         return CoordinatorResult.NOTHING;
     }
 }

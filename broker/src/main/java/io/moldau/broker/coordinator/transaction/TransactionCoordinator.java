@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.transaction;
 
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.runtime.Effect;
@@ -79,9 +80,15 @@ public final class TransactionCoordinator implements AutoCloseable {
     private final TransactionCoordinatorConfig config;
     private final Time time;
     private final MarkerSender markers;
+    private final CoordinatorMemory memory;
     private final CoordinatorRuntime<TransactionShard> runtime;
 
     public TransactionCoordinator(TransactionCoordinatorConfig config, Services services) {
+        this(config, services, CoordinatorMemory.unlimited());
+    }
+
+    public TransactionCoordinator(TransactionCoordinatorConfig config, Services services, CoordinatorMemory memory) {
+        this.memory = memory;
         this.services = services;
         this.config = config;
         this.time = services.runtime().time();
@@ -104,7 +111,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 config,
                 () -> services.image().get().features().transactionVersion(),
                 new TransactionShard.Outlets(markers::send, this::fetchId, markers::forget),
-                services.metrics());
+                services.metrics(),
+                memory);
     }
 
     private void onMarkersWritten(EndMarkers done) {

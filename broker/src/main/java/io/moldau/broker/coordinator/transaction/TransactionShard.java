@@ -1,11 +1,13 @@
 package io.moldau.broker.coordinator.transaction;
 
 import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.CoordinatorShard;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.broker.coordinator.runtime.StoreErrors;
 import io.moldau.broker.coordinator.runtime.Timeline;
 import io.moldau.broker.coordinator.runtime.TimelineMap;
@@ -15,6 +17,7 @@ import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
 import io.moldau.common.Errors;
 import io.moldau.common.Invariant;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.memory.Claim;
 import io.moldau.wire.message.DescribeTransactionsResponseData;
 import io.moldau.wire.message.DescribeTransactionsResponseData.TopicData;
 import io.moldau.wire.message.ListTransactionsResponseData;
@@ -88,6 +91,11 @@ public final class TransactionShard implements CoordinatorShard {
     private static final long NO_ID = TransactionState.NO_PRODUCER_ID;
     private static final long COMPLETION_RETRY_MS = 100;
 
+    /// The heap of an id with its state and timer, and of each partition in its transaction.
+    private static final int ID_BYTES = 320;
+
+    private static final int PARTITION_BYTES = 80;
+
     private final int number;
     private final TransactionCoordinatorConfig config;
     private final IntSupplier transactionVersion;
@@ -95,7 +103,8 @@ public final class TransactionShard implements CoordinatorShard {
     private final TransactionMetrics metrics;
 
     private final Timeline timeline = new Timeline();
-    private final TimelineMap<String, TransactionState> transactions = new TimelineMap<>(timeline);
+    private final TimelineMap<String, TransactionState> transactions;
+    private final ShardMemory memory;
 
     /// The epoch of each producer before it was initialized as going on from that, so that a retry is known. Soft, as
     /// in Kafka: after a move of the coordinator such a retry is fenced.
@@ -115,6 +124,19 @@ public final class TransactionShard implements CoordinatorShard {
             IntSupplier transactionVersion,
             Outlets outlets,
             TransactionMetrics metrics) {
+        this(number, config, transactionVersion, outlets, metrics, CoordinatorMemory.unlimited());
+    }
+
+    TransactionShard(
+            int number,
+            TransactionCoordinatorConfig config,
+            IntSupplier transactionVersion,
+            Outlets outlets,
+            TransactionMetrics metrics,
+            CoordinatorMemory nodeMemory) {
+        this.memory = new ShardMemory(nodeMemory);
+        this.transactions = new TimelineMap<>(
+                timeline, TimelineMap.weighing(memory, (id, state) -> weight(id, state.partitions())));
         this.number = number;
         this.config = config;
         this.transactionVersion = transactionVersion;
@@ -125,6 +147,27 @@ public final class TransactionShard implements CoordinatorShard {
     @Override
     public Timeline timeline() {
         return timeline;
+    }
+
+    @Override
+    public void settle() {
+        memory.publish();
+    }
+
+    private static long weight(String id, Set<TopicPartition> partitions) {
+        long bytes = ID_BYTES + ShardMemory.ofText(id);
+        for (var partition : partitions) {
+            bytes += PARTITION_BYTES + ShardMemory.ofTopic(partition.topic());
+        }
+        return bytes;
+    }
+
+    private boolean admits(Claim claim, String id, Set<TopicPartition> partitions) {
+        boolean admitted = memory.admits(claim, weight(id, partitions));
+        if (!admitted) {
+            memory.refuse();
+        }
+        return admitted;
     }
 
     // ---- producers ----
@@ -157,7 +200,7 @@ public final class TransactionShard implements CoordinatorShard {
                 (shard, producerId, now) -> shard.initProducer(id, timeoutMs, expected, producerId, reply, now),
                 error -> reply.complete(ProducerAnswer.failed(error)));
         if (state == null) {
-            if (transactions.size() >= config.maxTransactionalIds()) {
+            if (transactions.size() >= config.maxTransactionalIds() || !admits(Claim.NEW, id, Set.of())) {
                 return refused(reply, Errors.COORDINATOR_NOT_AVAILABLE);
             }
             return freshId == NO_ID
@@ -271,6 +314,9 @@ public final class TransactionShard implements CoordinatorShard {
         var refusal = refusal(producer, state);
         if (refusal != Errors.NONE || state == null) {
             return answered(reply, refusal);
+        }
+        if (!state.partitions().containsAll(added) && !admits(Claim.UPKEEP, id, added)) {
+            return answered(reply, Errors.COORDINATOR_NOT_AVAILABLE);
         }
         return switch (state.status()) {
             case ONGOING ->
@@ -710,6 +756,7 @@ public final class TransactionShard implements CoordinatorShard {
     /// Who waits is told by what he waits for.
     @Override
     public CoordinatorResult onUnloaded(Errors error) {
+        memory.release();
         return answered(outlets.unloaded(), new Term(number, coordinatorEpoch));
     }
 

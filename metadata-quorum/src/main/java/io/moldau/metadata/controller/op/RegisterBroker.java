@@ -68,6 +68,7 @@ public final class RegisterBroker {
                 .addAllFeatures(request.getFeaturesList())
                 .setFenced(existing == null || !sameProcess || existing.fenced())
                 .setInControlledShutdown(existing != null && sameProcess && existing.inControlledShutdown())
+                .setPartitionMemoryBytes(request.getPartitionMemoryBytes())
                 .addAllLogDirs(request.getLogDirsList())
                 .addAllCordonedLogDirs(request.getCordonedLogDirsList());
         if (request.hasRack()) {

@@ -14,7 +14,7 @@ public final class MemoryBudget {
     private static final long BASE_BYTES = 16L << 20;
 
     /// One cluster has many partitions and another many groups: any kind of state may take what the others leave.
-    private static final int STATE_POOL_PERCENT = 24;
+    private static final int STATE_POOL_PERCENT = 22;
 
     private final long heapBytes;
     private final long directBytes;
@@ -51,6 +51,8 @@ public final class MemoryBudget {
     }
 
     /// A new budget in which the frames of clients, and unread responses, may each take that many bytes.
+    ///
+    /// @param bytes not positive for the usual part of direct memory
     public MemoryBudget withRequestBytes(long bytes) {
         return new MemoryBudget(heapBytes, directBytes, bytes);
     }
@@ -62,6 +64,24 @@ public final class MemoryBudget {
     @SuppressWarnings("EnumOrdinal") // the list is built in this order
     private static int shareIndex(MemoryUse use) {
         return use.ordinal();
+    }
+
+    /// Whether state that cannot be evicted may grow by that many bytes. Reserves nothing.
+    public boolean admits(MemoryUse use, Claim claim, long bytes) {
+        long state = bytes;
+        for (int i = 0; i < shares.size(); i++) {
+            MemoryShare share = shares.get(i);
+            state += share.use().area == MemoryUse.Area.STATE ? share.used() : 0;
+        }
+        return state <= dividedHeapBytes * claim.statePercent / 100
+                || share(use).fits(bytes);
+    }
+
+    /// The limit of a share while no other draws on the common pool.
+    public long largestLimit(MemoryUse use) {
+        return use.area == MemoryUse.Area.STATE
+                ? ownBytes(use) + poolBytes()
+                : share(use).limit();
     }
 
     public List<MemoryShare> shares() {
@@ -80,8 +100,12 @@ public final class MemoryBudget {
         return (use.area == MemoryUse.Area.DIRECT ? directBytes : dividedHeapBytes) * use.percent / 100;
     }
 
+    private long poolBytes() {
+        return dividedHeapBytes * STATE_POOL_PERCENT / 100;
+    }
+
     private long poolLeftFor(MemoryUse use) {
-        long left = dividedHeapBytes * STATE_POOL_PERCENT / 100;
+        long left = poolBytes();
         for (MemoryShare other : shares) {
             if (other.use() != use && other.use().area == MemoryUse.Area.STATE) {
                 left -= Math.max(0, other.used() - ownBytes(other.use()));

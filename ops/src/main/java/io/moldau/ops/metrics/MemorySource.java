@@ -1,0 +1,18 @@
+package io.moldau.ops.metrics;
+
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
+
+/// The shares of the node's memory budget.
+record MemorySource(MemoryBudget budget) implements MetricSource {
+    @Override
+    public void collect(Samples into) {
+        for (MemoryShare share : budget.shares()) {
+            String label = share.use().label();
+            into.add(Metrics.MEMORY_SHARE_USED, share.used(), label);
+            into.add(Metrics.MEMORY_SHARE_LIMIT, share.limit(), label);
+            into.add(Metrics.MEMORY_SHARE_REFUSALS, share.refusals(), label);
+            into.add(Metrics.MEMORY_SHARE_EVICTIONS, share.evictions(), label);
+        }
+    }
+}

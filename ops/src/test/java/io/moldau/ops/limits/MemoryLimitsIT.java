@@ -1,0 +1,216 @@
+package io.moldau.ops.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.api.data.RawClient;
+import io.moldau.common.Errors;
+import io.moldau.wire.message.ApiVersionsRequestData;
+import io.moldau.wire.message.ApiVersionsResponseData;
+import io.moldau.wire.message.DescribeConfigsRequestData;
+import io.moldau.wire.message.DescribeConfigsResponseData;
+import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ProduceResponseData;
+import io.moldau.wire.protocol.ApiKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Whatever clients grow, the node refuses at some point, goes on serving a quiet client, and starts again. The long
+/// form prints the rows of the table in `ops/docs/limits.md`.
+class MemoryLimitsIT {
+    private static final Map<String, String> SMALL_HEAP = Map.of("MOLDAU_HEAP", "64m");
+
+    @TempDir
+    Path folder;
+
+    /// Where a growth stands.
+    private static final class Progress {
+        int steps;
+        long tried;
+        long accepted;
+        long slowestNanos;
+
+        boolean step(Growth growth, RawClient client) {
+            long start = System.nanoTime();
+            var step = growth.add(client, steps++);
+            slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
+            tried += step.tried();
+            accepted += step.accepted();
+            return step.accepted() > 0;
+        }
+
+        void untilRefused(Growth growth, RawClient client) {
+            while (step(growth, client)) {
+                assertThat(accepted).as("%s without a refusal", growth).isLessThan(50_000_000);
+            }
+        }
+    }
+
+    @Test
+    void aSmallHeapHoldsEverythingAtItsLimitTogether() {
+        try (var node = new StrainedNode(SMALL_HEAP, folder)) {
+            try (var client = node.connect()) {
+                for (Growth growth : List.of(
+                        Growth.PRODUCER_STATES,
+                        Growth.OFFSETS,
+                        Growth.CLASSIC_GROUPS,
+                        Growth.CONSUMER_GROUPS,
+                        Growth.TRANSACTIONS,
+                        Growth.FETCH_SESSIONS,
+                        Growth.PARTITIONS,
+                        Growth.SETTINGS)) {
+                    new Progress().untilRefused(growth, client);
+                }
+            }
+            sendRequestsThatDecodeToTooMuch(node);
+            node.serveQuietClient();
+            StrainedNode.await("the cause in the log", () -> node.output().contains("share=offsets"));
+            node.killAndStart();
+            node.serveQuietClient();
+        }
+    }
+
+    private static void sendRequestsThatDecodeToTooMuch(StrainedNode node) {
+        try (var client = node.connect()) {
+            var topic = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType((byte) 2)
+                    .setResourceName(Growth.TOPIC)
+                    .setConfigurationKeys(null);
+            var repeated = new DescribeConfigsRequestData()
+                    .setIncludeSynonyms(true)
+                    .setResources(Collections.nCopies(10_000, topic));
+            assertThat(client.call(ApiKey.DESCRIBE_CONFIGS, 4, repeated, DescribeConfigsResponseData.class)
+                            .results())
+                    .hasSize(1);
+
+            assertThat(client.call(ApiKey.FETCH, 12, Growth.fetch(100_000), FetchResponseData.class)
+                            .errorCode())
+                    .isEqualTo(Errors.INVALID_REQUEST.code());
+
+            var partitions = Collections.nCopies(1_500_000, new ProduceRequestData.PartitionProduceData());
+            client.send(
+                    ApiKey.PRODUCE,
+                    9,
+                    new ProduceRequestData()
+                            .setAcks((short) 1)
+                            .setTopicData(List.of(new ProduceRequestData.TopicProduceData()
+                                    .setName("unknown")
+                                    .setPartitionData(partitions))));
+            assertThat(client.isClosedByPeer()).isTrue();
+        }
+    }
+
+    static Stream<Arguments> rows() {
+        String heaps = System.getProperty("moldau.limits.heaps", "64m,default");
+        String only = System.getProperty("moldau.limits.only", ".*");
+        return Stream.of(heaps.split(","))
+                .flatMap(heap -> Stream.of(Growth.values())
+                        .filter(it -> it.name().matches(only))
+                        .map(growth -> Arguments.of(growth, heap)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void tenTimesTheLimitIsRefused(Growth growth, String heap) throws IOException {
+        try (var node = new StrainedNode(heap.equals("default") ? Map.of() : Map.of("MOLDAU_HEAP", heap), folder);
+                var client = node.connect()) {
+            long before = node.liveHeapBytes();
+            var progress = new Progress();
+            progress.untilRefused(growth, client);
+            long limit = progress.accepted;
+            long bytesEach = (node.liveHeapBytes() - before) / limit;
+
+            progress.slowestNanos = 0;
+            while (progress.tried < 10 * limit) {
+                progress.step(growth, client);
+            }
+            node.serveQuietClient();
+            node.killAndStart();
+            node.serveQuietClient();
+            System.out.printf(
+                    "%nROW | %s | %s | %,d bytes | limit %,d | accepted in all %,d | slowest step %d ms | after the restart %d MiB |%n",
+                    growth.title,
+                    heap,
+                    bytesEach,
+                    limit,
+                    progress.accepted,
+                    progress.slowestNanos / 1_000_000,
+                    node.liveHeapBytes() >> 20);
+            if (growth == Growth.PRODUCER_STATES) {
+                assertThat(bytesEach).isLessThanOrEqualTo(150);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("heaps")
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void aMillionProducerIds(Map<String, String> heap) throws IOException {
+        try (var node = new StrainedNode(heap, folder);
+                var client = node.connect()) {
+            int accepted = 0;
+            for (int id = 0; id < 1_000_000; id += 80) {
+                List<Integer> sent = new ArrayList<>();
+                for (int i = 0; i < 80; i++) {
+                    sent.add(client.send(ApiKey.PRODUCE, 9, Growth.produce(Growth.TOPIC, 1, id + i)));
+                }
+                for (int request : sent) {
+                    accepted += Growth.appended(client.receive(ApiKey.PRODUCE, 9, request, ProduceResponseData.class));
+                }
+            }
+            node.killAndStart();
+            node.serveQuietClient();
+            assertThat(accepted).isGreaterThan(50_000);
+            System.out.printf(
+                    "%nROW | a million producer ids | %s | accepted %,d | after the restart %d MiB |%n",
+                    heap, accepted, node.liveHeapBytes() >> 20);
+        }
+    }
+
+    static Stream<Map<String, String>> heaps() {
+        return Stream.of(SMALL_HEAP, Map.of());
+    }
+
+    @ParameterizedTest
+    @MethodSource("machines")
+    void manyProcessorsServeManyConnections(Map<String, String> environment) {
+        try (var node = new StrainedNode(environment, folder)) {
+            List<RawClient> clients = new ArrayList<>();
+            try {
+                for (int i = 0; i < 300; i++) {
+                    clients.add(node.connect());
+                    assertThat(clients.getLast()
+                                    .call(
+                                            ApiKey.API_VERSIONS,
+                                            0,
+                                            new ApiVersionsRequestData(),
+                                            ApiVersionsResponseData.class)
+                                    .errorCode())
+                            .isZero();
+                }
+            } finally {
+                clients.forEach(RawClient::close);
+            }
+        }
+    }
+
+    static Stream<Map<String, String>> machines() {
+        String options = System.getProperty("moldau.test.jit", "") + " -XX:ActiveProcessorCount=128";
+        var small = Map.of("MOLDAU_JVM_OPTS", options, "MOLDAU_HEAP", "64m");
+        return Boolean.getBoolean("moldau.long")
+                ? Stream.of(small, Map.of("MOLDAU_JVM_OPTS", options + " -XX:MaxRAM=512g"))
+                : Stream.of(small);
+    }
+}
