@@ -103,6 +103,15 @@ public final class NodeProcess implements AutoCloseable {
         return output.toString();
     }
 
+    /// What it has printed after its first `chars` characters.
+    public String outputAfter(int chars) {
+        return output.substring(chars);
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
     public long pid() {
         return process.pid();
     }

@@ -1,0 +1,171 @@
+package io.moldau.ops.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.Errors;
+import io.moldau.common.config.ConfigKey;
+import io.moldau.metadata.image.ConfigResource;
+import io.moldau.ops.client.RawClient;
+import io.moldau.wire.protocol.ApiKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/// Gives every setting each of its extremes, and uses what it configures.
+final class SettingFuzzer {
+
+    /// Has no overrides, so that the brokers' settings apply to it.
+    private static final List<String> PLAIN = List.of("plain");
+
+    private final FuzzedNode node;
+    private final RequestFuzzer requests;
+    private final Pace pace;
+    private final RandomGenerator random;
+    private final List<String> topics = new ArrayList<>(PLAIN);
+    private final Map<String, List<ApiKey>> groups = new TreeMap<>();
+
+    /// The values that the node took, by broker key, in the order of [SettingValues#of].
+    private final Map<String, List<String>> accepted = new TreeMap<>();
+
+    private String last = "nothing";
+
+    SettingFuzzer(FuzzedNode node, RequestFuzzer requests, Pace pace, RandomGenerator random) {
+        this.node = node;
+        this.requests = requests;
+        this.pace = pace;
+        this.random = random;
+    }
+
+    /// A topic, group or subscription for each value, so that one restart meets them all.
+    void createResources() throws IOException, InterruptedException {
+        var wanted = new TreeMap<String, Map<String, String>>();
+        for (ConfigKey<?> key : SettingValues.keys(ConfigResource.Type.TOPIC)) {
+            for (String value : SettingValues.of(key, node.ports())) {
+                var settings = new HashMap<>(Map.of("cleanup.policy", "compact,delete", "segment.ms", "1"));
+                settings.put(key.name(), value);
+                wanted.put(key.name() + "-" + wanted.size(), settings);
+            }
+        }
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            last = "the topics' settings";
+            topics.addAll(Calls.create(client, wanted));
+            assertThat(topics).hasSizeGreaterThan(wanted.size() / 5);
+            for (var type : List.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS)) {
+                for (ConfigKey<?> key : SettingValues.keys(type)) {
+                    for (String value : SettingValues.of(key, node.ports())) {
+                        var resource = new ConfigResource(type, key.name() + "-" + groups.size());
+                        if (set(client, resource, key.name(), value)) {
+                            groups.put(resource.name(), story(type, key));
+                            Calls.describe(client, resource);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<ApiKey> story(ConfigResource.Type type, ConfigKey<?> key) {
+        if (type == ConfigResource.Type.CLIENT_METRICS) {
+            return RequestFuzzer.TELEMETRY;
+        }
+        return key.name().startsWith("consumer")
+                ? RequestFuzzer.CONSUMER
+                : key.name().startsWith("streams") ? RequestFuzzer.STREAMS : RequestFuzzer.SHARE;
+    }
+
+    void useTopics() throws IOException {
+        last = "the use of topics";
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            for (int i = 0; i < 2; i++) {
+                Calls.produce(client, topics);
+                Calls.fetch(client, topics);
+            }
+        }
+    }
+
+    void useGroups() throws IOException, InterruptedException {
+        last = "the use of groups";
+        for (var group : groups.entrySet()) {
+            requests.honestly(group.getKey(), group.getValue());
+            pace.pause();
+        }
+    }
+
+    /// Sets each value of each broker key on the running node, over a connection that is open before any limit on
+    /// connections is set.
+    void walkBrokerKeys() throws IOException, InterruptedException {
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            assertThat(Calls.create(client, Map.of(PLAIN.getFirst(), Map.of()))).isEqualTo(PLAIN);
+            Set<String> readOnly = Calls.describe(client, ConfigResource.broker(FuzzedNode.ID));
+            for (ConfigKey<?> key : SettingValues.keys(ConfigResource.Type.BROKER)) {
+                List<String> values = SettingValues.of(key, node.ports());
+                // A read-only key is refused whatever its value.
+                for (String value : readOnly.contains(key.name()) ? List.of(Extremes.pick(random, values)) : values) {
+                    if (setForBroker(client, key.name(), value)) {
+                        accepted.computeIfAbsent(key.name(), _ -> new ArrayList<>())
+                                .add(value);
+                        Calls.produce(client, PLAIN);
+                        Calls.fetch(client, PLAIN);
+                    }
+                }
+                if (accepted.containsKey(key.name())) {
+                    Calls.describe(client, ConfigResource.broker(FuzzedNode.ID));
+                    Calls.replace(client, ConfigResource.broker(FuzzedNode.ID), Map.of());
+                    Calls.replace(client, ConfigResource.brokerDefault(), Map.of("min.insync.replicas", "1"));
+                }
+            }
+        }
+        assertThat(accepted).containsKeys("log.roll.ms", "log.cleaner.threads", "max.connections", "cordoned.log.dirs");
+    }
+
+    /// Which of its accepted values each broker key gets.
+    enum Choice {
+        LOWEST,
+        HIGHEST,
+        RANDOM
+    }
+
+    /// Sets all broker keys at once, for a restart.
+    void setBrokerKeys(Choice choice) throws IOException, InterruptedException {
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            for (var key : accepted.entrySet()) {
+                List<String> values = key.getValue();
+                setForBroker(
+                        client,
+                        key.getKey(),
+                        switch (choice) {
+                            case LOWEST -> values.getFirst();
+                            case HIGHEST -> values.getLast();
+                            case RANDOM -> Extremes.pick(random, values);
+                        });
+            }
+            last = "the " + choice + " value of every broker key";
+            Calls.produce(client, PLAIN);
+        }
+    }
+
+    /// For all brokers if the key allows that, else for this one; both kinds are read by the same code.
+    private boolean setForBroker(RawClient client, String key, String value) throws IOException, InterruptedException {
+        return set(client, ConfigResource.brokerDefault(), key, value)
+                // A limit for this node alone would also close the controller's listener to the administrator.
+                || (!key.startsWith("max.connection") && set(client, ConfigResource.broker(FuzzedNode.ID), key, value));
+    }
+
+    private boolean set(RawClient client, ConfigResource resource, String key, String value)
+            throws IOException, InterruptedException {
+        last = key + "=" + value.substring(0, Math.min(value.length(), 60)) + " of " + resource;
+        Errors error = Calls.set(client, resource, key, value);
+        node.check();
+        pace.pause();
+        return error == Errors.NONE;
+    }
+
+    String lastSetting() {
+        return last;
+    }
+}
