@@ -153,7 +153,7 @@ final class ControllerRole implements AutoCloseable {
                         base.controllers()::leaderId,
                         () -> known(base.listeners().bound()));
         return new NettyServer(
-                base.network(),
+                base.network().withRequestsOfAtLeast(ControllerRequests.MIN_FRAME_LIMIT_BYTES),
                 base.loops(),
                 router,
                 new ControllerRequests(

@@ -111,7 +111,7 @@ public final class NetworkKeys {
             .defaultTo(104_857_600)
             .importance(HIGH)
             .describedAs(
-                    "Largest request accepted; a bigger one closes its connection, and so does one that is larger than half of direct memory.");
+                    "Largest request accepted; a bigger one closes its connection, and so does one that is larger than half of direct memory. On controller listeners the limit is at least 9 MiB, so that every entry of the metadata log reaches the voters.");
 
     public static final ConfigKey<Integer> SOCKET_SEND_BUFFER_BYTES = ConfigKey.of(
                     "socket.send.buffer.bytes", ConfigType.anyInt())

@@ -45,6 +45,14 @@ import org.jspecify.annotations.Nullable;
 /// the name of the client that the broker authenticated, and was allowed there.
 public final class ControllerRequests implements NodeRequestHandler {
 
+    /// The largest request that a node passes on: more than twice what one change of the metadata may take.
+    static final int MAX_FORWARDED_BYTES = 8 << 20;
+
+    /// A controller's listener takes frames of this size whatever `socket.request.max.bytes` says. It covers a
+    /// forwarded request with its envelope, and a Raft entry or a chunk of a snapshot, of 4 MiB each. A voter that
+    /// refused an entry could never catch up.
+    public static final int MIN_FRAME_LIMIT_BYTES = MAX_FORWARDED_BYTES + (1 << 20);
+
     private final int nodeId;
     private final NodeToController local;
     private final RaftRequests raft;

@@ -186,6 +186,13 @@ final class RemoteController implements NodeToController, AutoCloseable {
         short version = context.apiVersion();
         var body = new ByteBufferWritable(256);
         request.write(body, version);
+        if (body.size() > ControllerRequests.MAX_FORWARDED_BYTES) {
+            // The controller would close the connection, which the requests of other clients share.
+            return CompletableFuture.failedFuture(new ApiException(
+                    Errors.POLICY_VIOLATION,
+                    "The request has " + body.size() + " bytes, and at most " + ControllerRequests.MAX_FORWARDED_BYTES
+                            + " are passed to the controller. Split it."));
+        }
         ForwardRequest.Builder forwarded = ForwardRequest.newBuilder()
                 .setPrincipal(context.principal())
                 .setClientAddress(context.clientAddress())

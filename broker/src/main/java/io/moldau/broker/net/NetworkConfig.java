@@ -111,4 +111,22 @@ public record NetworkConfig(
                 backlog,
                 strangers);
     }
+
+    /// With a limit on requests of at least `bytes`.
+    public NetworkConfig withRequestsOfAtLeast(int bytes) {
+        return new NetworkConfig(
+                eventLoops,
+                maxConnections,
+                maxConnectionsPerIp,
+                maxConnectionsPerIpOverrides,
+                idleMs,
+                Math.max(requestMaxBytes, bytes),
+                requestMemoryBytes,
+                maxRequestsInFlight,
+                maxPendingResponseBytes,
+                receiveBufferBytes,
+                sendBufferBytes,
+                backlog,
+                strangers);
+    }
 }

@@ -17,8 +17,10 @@ import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsResponseData;
+import io.moldau.wire.message.DeleteTopicsRequestData;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -261,5 +263,18 @@ class ControllersTest {
                 .hasRootCauseInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("controller-1:1")
                 .hasMessageContaining("controller-2:2");
+    }
+
+    @Test
+    void aRequestThatNoControllerWouldReadIsRefusedBeforeItIsSent() {
+        Controllers controllers = three();
+        member(1).active = true;
+        var request = new DeleteTopicsRequestData().setTopicNames(Collections.nCopies(300, "t".repeat(30_000)));
+        var client = new ControllerContext("User:a", "127.0.0.1", (short) 5, time.nanoseconds() + 1_000_000_000L);
+
+        var response = controllers.active().forward(client, request);
+
+        assertThat(((ApiException) response.exceptionNow()).error()).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(member(1).asked).isZero();
     }
 }

@@ -875,7 +875,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             pending.error = e;
             return 0;
         }
-        int bytes = 0;
+        long bytes = 0;
         int largest = 0;
         for (MetadataRecord record : result.records()) {
             int size = record.getSerializedSize() + 4;
@@ -898,7 +898,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             pending.change =
                     new MetadataChange(pending.client, pending.name, before, delta.current(), result.records());
         }
-        return bytes;
+        return (int) Math.min(bytes, MAX_ATOMIC_BYTES);
     }
 
     private void append(List<MetadataRecord> records, List<Pending<?>> operations) {

@@ -17,7 +17,7 @@ final class FuzzedNode implements AutoCloseable {
 
     static final String HOST = "127.0.0.1";
     static final InetAddress ADDRESS = InetAddress.ofLiteral(HOST);
-static final int ID = 1;
+    static final int ID = 1;
 
     /// A refusal of a request logs neither an error nor a stack trace.
     private static final Pattern FAILURE =

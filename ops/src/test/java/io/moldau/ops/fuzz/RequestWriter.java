@@ -77,7 +77,7 @@ final class RequestWriter {
 
     /// @param description the values in the order of the schema, abbreviated
     @SuppressWarnings("ArrayRecordComponent")
-record Request(ApiKey api, short version, byte[] frame, boolean expectsResponse, String description) {}
+    record Request(ApiKey api, short version, byte[] frame, boolean expectsResponse, String description) {}
 
     Request write() {
         out.writeInt(0);
@@ -310,7 +310,7 @@ record Request(ApiKey api, short version, byte[] frame, boolean expectsResponse,
                             Long.MIN_VALUE >> unused,
                             Long.MAX_VALUE >> unused);
         }
-        
+
         expectsResponse &= !(field.equals("acks") && value == 0);
         describe(field, value);
         for (int shift = (size - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {

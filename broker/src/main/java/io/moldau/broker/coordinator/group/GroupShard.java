@@ -374,7 +374,8 @@ public final class GroupShard implements CoordinatorShard {
         if (refused != Errors.NONE) {
             return out.answer(reply, deleteResult(groupId, refused)).build();
         }
-        offsets.deleteAll(groupId, out);
+        // The offsets came in many batches and may not fit into one. A deletion that fails half-way can be repeated.
+        offsets.deleteAll(groupId, out.splittable());
         writeTombstones(groupId, out);
         return out.then(Completion.answer(
                         reply,

@@ -245,13 +245,16 @@ final class ShardRunner<S extends CoordinatorShard> {
         }
     }
 
+    /// @param key null for a tombstone of a clean-up, which is encoded again when its batch is written
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Encoded(byte @Nullable [] key, byte @Nullable [] value, int sizeBound) {}
+
     /// Puts the records into the open batch, or a fresh one where they don't fit, and replays them.
     ///
     /// @return false if they fit into no batch or cannot be encoded; nothing was replayed then
     private boolean enqueue(CoordinatorResult result) {
         int limit = services.maxBatchBytes();
-        var keys = new ArrayList<byte[]>(result.records().size());
-        var values = new ArrayList<byte @Nullable []>(result.records().size());
+        var encoded = new ArrayList<Encoded>(result.records().size());
         long bound = 0;
         for (var record : result.records()) {
             byte[] key;
@@ -269,8 +272,7 @@ final class ShardRunner<S extends CoordinatorShard> {
                 return refuse("its records take at least " + together + " bytes and a batch at most " + limit
                         + "; raise max.message.bytes of the topic, and segment.bytes if that is lower");
             }
-            keys.add(key);
-            values.add(value);
+            encoded.add(new Encoded(result.splittable() && value == null ? null : key, value, size));
         }
 
         var batch = begin();
@@ -279,13 +281,17 @@ final class ShardRunner<S extends CoordinatorShard> {
             batch = nextBatch();
         }
         long timestamp = services.time().milliseconds();
-        for (int i = 0; i < keys.size(); i++) {
-            var value = values.get(i);
-            int size = BatchBuilder.recordSizeBound(keys.get(i).length, value == null ? 0 : value.length);
-            if (batch.sizeInBytes() + size > limit) {
+        for (int i = 0; i < encoded.size(); i++) {
+            var next = encoded.get(i);
+            if (batch.sizeInBytes() + next.sizeBound() > limit) {
                 batch = nextBatch();
             }
-            batch.append(timestamp, keys.get(i), value);
+            var key = next.key();
+            if (key == null) {
+                batch.appendTombstone(timestamp, result.records().get(i), next.sizeBound());
+            } else {
+                batch.append(timestamp, key, next.value());
+            }
             if (result.replay()) {
                 shard.replay(
                         transaction == null ? RecordBatch.NO_PRODUCER_ID : transaction.producerId(),

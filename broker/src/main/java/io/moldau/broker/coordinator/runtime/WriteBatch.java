@@ -6,7 +6,9 @@ import io.moldau.wire.record.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Records of one or more operations that go to the log together, and who waits for them. Owned by the shard's mailbox,
@@ -26,7 +28,15 @@ final class WriteBatch implements CoordinatorLog.AppendListener {
     private static final Outcome AWAITED = new Outcome.Awaited();
 
     private final long sequence;
-    private final BatchBuilder builder;
+    /// Null once the batch is built: it may then wait long for its commit.
+    private @Nullable BatchBuilder builder;
+
+    /// Records after those of the builder, which are encoded only when the batch is built.
+    private final List<Consumer<BatchBuilder>> deferred = new ArrayList<>();
+
+    private int sizeInBytes;
+    private int recordCount;
+
     private final @Nullable Transaction transaction;
     private final List<Completion> completions = new ArrayList<>();
     private final long plannedNanos;
@@ -46,6 +56,8 @@ final class WriteBatch implements CoordinatorLog.AppendListener {
             Runnable onLateOutcome) {
         this.sequence = sequence;
         this.builder = builder;
+        this.sizeInBytes = builder.sizeInBytes();
+        this.recordCount = builder.recordCount();
         this.transaction = transaction;
         this.plannedNanos = plannedNanos;
         this.onLateOutcome = onLateOutcome;
@@ -65,23 +77,50 @@ final class WriteBatch implements CoordinatorLog.AppendListener {
     }
 
     boolean isEmpty() {
-        return builder.isEmpty();
+        return recordCount == 0;
     }
 
     int sizeInBytes() {
-        return builder.sizeInBytes();
+        return sizeInBytes;
     }
 
     int recordCount() {
-        return builder.recordCount();
+        return recordCount;
     }
 
     void append(long timestamp, byte[] key, byte @Nullable [] value) {
-        builder.append(timestamp, key, value);
+        if (deferred.isEmpty()) {
+            sizeInBytes = Objects.requireNonNull(builder)
+                    .append(timestamp, key, value)
+                    .sizeInBytes();
+            recordCount++;
+        } else {
+            defer(
+                    BatchBuilder.recordSizeBound(key.length, value == null ? 0 : value.length),
+                    to -> to.append(timestamp, key, value));
+        }
     }
 
+    /// Adds a tombstone without encoding it yet. Each key of a clean-up repeats the group's id, so all its batches
+    /// together can be far larger than the state that they remove.
+    void appendTombstone(long timestamp, CoordinatorRecord tombstone, int sizeBound) {
+        defer(sizeBound, to -> to.append(timestamp, tombstone.encodedKey(), null));
+    }
+
+    private void defer(int sizeBound, Consumer<BatchBuilder> append) {
+        deferred.add(append);
+        sizeInBytes += sizeBound;
+        recordCount++;
+    }
+
+    /// Called once.
     ByteBuffer build() {
-        return builder.build();
+        var records = Objects.requireNonNull(builder);
+        builder = null;
+        deferred.forEach(append -> append.accept(records));
+        deferred.clear();
+        sizeInBytes = records.sizeInBytes();
+        return records.build();
     }
 
     void await(List<Completion> more) {

@@ -61,7 +61,7 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
 
     private final class Link {
         private final Target target;
-        private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
+        private final Map<SharePartitionKey, ArrayDeque<Asked>> waiting = new LinkedHashMap<>();
         private boolean busy;
 
         Link(Target target) {
@@ -120,7 +120,7 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
         Link link;
         synchronized (this) {
             link = links.computeIfAbsent(new Target(leader, asked.key.groupId()), Link::new);
-            link.waiting.addLast(asked);
+            link.waiting.computeIfAbsent(asked.key, _ -> new ArrayDeque<>(1)).addLast(asked);
         }
         send(link);
     }
@@ -130,22 +130,31 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
                 Errors.COORDINATOR_NOT_AVAILABLE, "The share coordinator of " + key + " is not to be had: " + why);
     }
 
+    /// A loop, because this node's own coordinator may respond at once, and a client decides how much waits.
     private void send(Link link) {
+        boolean completed;
+        do {
+            completed = sendNext(link);
+        } while (completed);
+    }
+
+    /// @return whether a request was sent and has already completed
+    private boolean sendNext(Link link) {
         Map<SharePartitionKey, Asked> batch;
         synchronized (this) {
             if (link.busy) {
-                return;
+                return false;
             }
             batch = take(link);
             if (batch.isEmpty()) {
                 links.remove(link.target, link);
-                return;
+                return false;
             }
             link.busy = true;
         }
         var rows = new ArrayList<Row<P>>(batch.size());
         batch.forEach((key, asked) -> rows.add(new Row<>(key.topicId(), key.partition(), asked.data)));
-        services.brokers()
+        var done = services.brokers()
                 .send(
                         link.target.brokerId(),
                         api.key().highestVersion(),
@@ -157,16 +166,22 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
                         link.busy = false;
                     }
                     answer(batch, response, failure);
-                    send(link);
                 });
+        if (done.isDone()) {
+            return true;
+        }
+        var _ = done.whenComplete((_, _) -> send(link));
+        return false;
     }
 
     /// A request names a partition once, so that its answer can be told from others.
     private Map<SharePartitionKey, Asked> take(Link link) {
         var batch = new LinkedHashMap<SharePartitionKey, Asked>();
-        for (var waiting = link.waiting.iterator(); waiting.hasNext() && batch.size() < MOST_ROWS; ) {
-            var asked = waiting.next();
-            if (batch.putIfAbsent(asked.key, asked) == null) {
+        for (var waiting = link.waiting.values().iterator(); waiting.hasNext() && batch.size() < MOST_ROWS; ) {
+            var ofPartition = waiting.next();
+            var asked = ofPartition.removeFirst();
+            batch.put(asked.key, asked);
+            if (ofPartition.isEmpty()) {
                 waiting.remove();
             }
         }

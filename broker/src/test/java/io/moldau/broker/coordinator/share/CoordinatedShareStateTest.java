@@ -31,12 +31,16 @@ class CoordinatedShareStateTest {
 
     private final class Brokers implements BrokerRequests {
         private final List<Open> open = new ArrayList<>();
+        private boolean respondsAtOnce;
 
         @Override
         public <R extends Message> CompletableFuture<R> send(
                 int brokerId, short apiVersion, Message request, Class<R> response, long timeoutMs) {
             var answer = new CompletableFuture<ReadShareGroupStateResponseData>();
             open.add(new Open(brokerId, (ReadShareGroupStateRequestData) request, answer));
+            if (respondsAtOnce) {
+                answer(take(), Errors.NONE);
+            }
             return answer.thenApply(response::cast);
         }
 
@@ -219,5 +223,14 @@ class CoordinatedShareStateTest {
         assertThat(errors(waiting)).containsExactly(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(errors(open)).containsExactly(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(state.open()).isZero();
+    }
+
+    @Test
+    void manyRepeatsOfOnePartitionDoNotExhaustTheStack() {
+        stateTopic(1);
+        var answer = state.read(read("g", new int[20_000]));
+        brokers.respondsAtOnce = true;
+        answer(brokers.take(), Errors.NONE);
+        assertThat(errors(answer)).hasSize(20_000).containsOnly(Errors.NONE);
     }
 }

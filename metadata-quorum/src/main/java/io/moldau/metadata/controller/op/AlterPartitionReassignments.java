@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// replica of the target ([AlterPartition]) ends the move.
 public final class AlterPartitionReassignments {
 
+    /// The longest name of a topic.
+    private static final int MAX_QUOTED_CHARS = 249;
+
     private final ControllerSettings settings;
 
     public AlterPartitionReassignments(ControllerSettings settings) {
@@ -55,7 +58,7 @@ public final class AlterPartitionReassignments {
                         // Both would be computed on the same state, and the second would undo the first.
                         throw new ApiException(
                                 Errors.INVALID_REQUEST,
-                                "Partition " + topic.name() + "-" + wanted.partitionIndex()
+                                "Partition " + quoted(topic.name()) + "-" + wanted.partitionIndex()
                                         + " is in the request more than once.");
                     }
                     change(image, rules.of(topic.name()), topic.name(), wanted, request.allowReplicationFactorChange())
@@ -75,6 +78,11 @@ public final class AlterPartitionReassignments {
                         .setResponses(topics));
     }
 
+    /// The response repeats the name for each partition.
+    private static String quoted(String name) {
+        return name.length() <= MAX_QUOTED_CHARS ? name : name.substring(0, MAX_QUOTED_CHARS) + "...";
+    }
+
     private static Optional<MetadataRecord> change(
             MetadataImage image,
             PartitionRules rules,
@@ -83,7 +91,7 @@ public final class AlterPartitionReassignments {
             boolean allowReplicationFactorChange) {
         @Nullable TopicImage topic = image.topics().topic(name);
         if (topic == null) {
-            throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + name + "'.");
+            throw new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic '" + quoted(name) + "'.");
         }
         @Nullable PartitionRegistration partition = topic.partition(wanted.partitionIndex());
         if (partition == null) {

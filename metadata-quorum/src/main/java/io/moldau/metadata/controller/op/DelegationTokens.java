@@ -52,6 +52,13 @@ public final class DelegationTokens {
         String ownerName = request.ownerPrincipalName();
         String owner =
                 ownerName == null || ownerName.isEmpty() ? requester : request.ownerPrincipalType() + ":" + ownerName;
+        String ownerType = request.ownerPrincipalType();
+        if (ownerType != null && ownerType.contains(":")) {
+            // The rest of the type would become part of the name, which might then fit into no response.
+            throw new ApiException(
+                    Errors.INVALID_PRINCIPAL_TYPE,
+                    "The type of the owner has a colon. Give only the type, such as User.");
+        }
         for (var renewer : request.renewers()) {
             if (!renewer.principalType().equals(USER)) {
                 throw new ApiException(

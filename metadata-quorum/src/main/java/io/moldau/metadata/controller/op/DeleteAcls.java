@@ -28,7 +28,23 @@ import java.util.Set;
 /// removed once.
 public final class DeleteAcls {
 
+    /// Each filter is compared with each ACL, on the thread that also handles the brokers' heartbeats.
+    static final long MAX_COMPARISONS = 20_000_000;
+
+    /// Of the ACLs that the response lists more than once, because several filters match them.
+    static final long MAX_REPEATED_BYTES = 4 << 20;
+
+    private static final int LISTED_ACL_BYTES = 64;
+
     public ControllerResult<DeleteAclsResponseData> plan(MetadataImage image, DeleteAclsRequestData request) {
+        var acls = image.security().acls().entries();
+        if ((long) request.filters().size() * acls.size() > MAX_COMPARISONS) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "With " + acls.size() + " ACLs a request has at most " + MAX_COMPARISONS / acls.size()
+                            + " filters. Split it.");
+        }
+        long repeatedBytes = 0;
         Set<Uuid> found = new LinkedHashSet<>();
         List<DeleteAclsFilterResult> results = new ArrayList<>();
         for (DeleteAclsFilter asked : request.filters()) {
@@ -44,12 +60,23 @@ public final class DeleteAcls {
                 continue;
             }
             List<DeleteAclsMatchingAcl> matching = new ArrayList<>();
-            image.security().acls().entries().forEach((id, entry) -> {
+            for (var acl : acls.entrySet()) {
+                AclEntry entry = acl.getValue();
                 if (filter.matches(entry)) {
-                    found.add(id);
+                    if (!found.add(acl.getKey())) {
+                        repeatedBytes += LISTED_ACL_BYTES
+                                + entry.resourceName().length()
+                                + entry.principal().length()
+                                + entry.host().length();
+                    }
                     matching.add(matching(entry));
                 }
-            });
+            }
+            if (repeatedBytes > MAX_REPEATED_BYTES) {
+                throw new ApiException(
+                        Errors.INVALID_REQUEST,
+                        "The filters match the same ACLs too often. Send filters that overlap less.");
+            }
             results.add(new DeleteAclsFilterResult().setErrorMessage(null).setMatchingAcls(matching));
         }
         if (found.size() > CreateAcls.MAX_RECORDS) {

@@ -19,6 +19,7 @@ import io.moldau.wire.message.CreateAclsResponseData;
 import io.moldau.wire.message.DeleteAclsRequestData;
 import io.moldau.wire.message.DeleteAclsRequestData.DeleteAclsFilter;
 import io.moldau.wire.message.DeleteAclsResponseData;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -156,5 +157,17 @@ class AclOperationsTest {
                         ApiException.class, e -> assertThat(e.error()).isEqualTo(Errors.INVALID_REQUEST))
                 .hasMessage("One request deletes at most 10000 ACLs. Use narrower filters.");
         assertThat(names()).hasSize(CreateAcls.MAX_RECORDS + 1);
+    }
+
+    @Test
+    void filtersThatMultiplyTheResponseOrTheWorkAreRefused() {
+        create(IntStream.range(0, 1000).mapToObj(i -> acl("t" + i)).toArray(AclCreation[]::new));
+        var overlapping = Collections.nCopies(100, filter(null, PatternType.ANY));
+        var many = Collections.nCopies(20_001, filter("none", PatternType.LITERAL));
+
+        assertThatThrownBy(() -> delete(overlapping.toArray(DeleteAclsFilter[]::new)))
+                .hasMessageContaining("overlap less");
+        assertThatThrownBy(() -> delete(many.toArray(DeleteAclsFilter[]::new)))
+                .hasMessageContaining("at most 20000 filters");
     }
 }
