@@ -17,8 +17,8 @@ public enum MemoryUse {
     DECODED_REQUESTS(Area.HEAP, 12),
     /// The same for the requests of other nodes.
     DECODED_NODE_REQUESTS(Area.HEAP, 2),
-    DECOMPRESSION(Area.HEAP, 6),
-    TIME_LOOKUPS(Area.HEAP, 2),
+    DECOMPRESSION(Area.HEAP, 8),
+    TIME_LOOKUPS(Area.HEAP, 1),
     /// Frames of clients, from their first byte until they are handled.
     REQUESTS(Area.DIRECT, 25),
     /// Frames of other nodes, which must get through while clients wait.

@@ -22,6 +22,9 @@ public enum Compression {
 
     private static final Compression[] BY_ID = values();
 
+    private static final int ZSTD_WINDOW_LOG = 20;
+    private static final int ZSTD_TABLE_LOG = 18;
+
     private final int id;
     private final String configName;
     private final int defaultLevel;
@@ -104,9 +107,14 @@ public enum Compression {
         if (this == NONE) {
             return compressed.slice();
         }
+        if (this == SNAPPY && cost(BatchPayload.of(compressed)).maxOutputBytes() > maxBytes) {
+            // Before a block is allocated at the size it claims.
+            throw new DecompressionLimitException("snappy data holds more than the allowed " + maxBytes + " bytes");
+        }
         byte[] bytes = new byte[(int) Math.min(maxBytes, Math.max(256L, 4L * compressed.remaining()))];
         int size = 0;
-        try (Decompressor decompressor = decompressor(compressed, DecompressionLimits.DEFAULT.maxZstdWindowLog())) {
+        try (Decompressor decompressor =
+                decompressor(BatchPayload.of(compressed), DecompressionLimits.DEFAULT.maxZstdWindowLog())) {
             int probe;
             while ((probe = decompressor.read(bytes, size, bytes.length - size)) >= 0) {
                 size += probe;
@@ -139,7 +147,7 @@ public enum Compression {
     /// What is written to the stream goes on to the output, compressed; the rest of it when the stream is closed.
     ///
     /// @throws IllegalArgumentException if the codec has no such level
-    OutputStream compressor(ByteArrayOutput out, int level) {
+    OutputStream compressor(OutputStream out, int level) {
         if (!isValidLevel(level)) {
             throw new IllegalArgumentException(configName + " has no compression level " + level);
         }
@@ -149,22 +157,53 @@ public enum Compression {
                 case GZIP -> gzip(out, level);
                 case SNAPPY -> new SnappyOutputStream(out);
                 case LZ4 -> new Lz4Frames.Writer(out, level);
-                case ZSTD -> new ZstdOutputStreamNoFinalizer(out, RecyclingBufferPool.INSTANCE, level);
+                case ZSTD -> zstd(out, level);
             };
         } catch (IOException e) {
             throw new UncheckedIOException(configName + " cannot compress", e);
         }
     }
 
-    /// A stream of what the bytes between position and limit hold; to be closed.
-    Decompressor decompressor(ByteBuffer compressed, int maxZstdWindowLog) {
+    /// What decompressing the payload takes at most. Reads its framing only, and loads no native library.
+    ///
+    /// @throws MalformedMessageException if the framing is not this codec's
+    public DecompressionCost cost(BatchPayload payload) {
+        return switch (this) {
+            case NONE -> new DecompressionCost(0, payload.size());
+            case GZIP -> StreamDecompressor.gzipCost(payload);
+            case SNAPPY -> SnappyDecompressor.cost(payload);
+            case LZ4 -> new Lz4Frames.Reader(payload).cost();
+            case ZSTD -> ZstdFrames.cost(payload);
+        };
+    }
+
+    /// About how much memory compressing takes, at any level.
+    public int compressorBytes() {
+        return switch (this) {
+            case NONE -> 0;
+            case GZIP, SNAPPY, LZ4 -> 512 << 10;
+            case ZSTD -> 4 << 20;
+        };
+    }
+
+    /// A stream of what the payload holds; to be closed.
+    Decompressor decompressor(BatchPayload compressed, int maxZstdWindowLog) {
         return switch (this) {
             case NONE -> throw new IllegalStateException("There is nothing to decompress");
             case GZIP -> StreamDecompressor.gzip(compressed);
             case SNAPPY -> new SnappyDecompressor(compressed);
-            case LZ4 -> new Lz4Frames.Reader(compressed);
+            case LZ4 -> new Lz4Frames.Reader(compressed).verifyHeader();
             case ZSTD -> StreamDecompressor.zstd(compressed, maxZstdWindowLog);
         };
+    }
+
+    private static OutputStream zstd(OutputStream out, int level) throws IOException {
+        var stream = new ZstdOutputStreamNoFinalizer(out, RecyclingBufferPool.INSTANCE, level);
+        if (level > ZSTD.defaultLevel) {
+            // For input of unknown size the higher levels take tables of up to several hundred MiB.
+            stream.setWindowLog(ZSTD_WINDOW_LOG).setHashLog(ZSTD_TABLE_LOG).setChainLog(ZSTD_TABLE_LOG);
+        }
+        return stream;
     }
 
     private static OutputStream gzip(OutputStream out, int level) throws IOException {

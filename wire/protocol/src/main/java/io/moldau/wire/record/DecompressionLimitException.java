@@ -7,7 +7,7 @@ public final class DecompressionLimitException extends MalformedMessageException
 
     private static final long serialVersionUID = 1L;
 
-    DecompressionLimitException(String message) {
+    public DecompressionLimitException(String message) {
         super(message);
     }
 }

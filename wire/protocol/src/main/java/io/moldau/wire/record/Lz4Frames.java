@@ -3,12 +3,10 @@ package io.moldau.wire.record;
 import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4SafeDecompressor;
 import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
@@ -33,6 +31,8 @@ final class Lz4Frames {
 
     // One input byte can say "255 more of the same".
     private static final int MAX_EXPANSION = 255;
+
+    private static final byte[] NO_BYTES = {};
 
     private Lz4Frames() {}
 
@@ -140,22 +140,20 @@ final class Lz4Frames {
     /// Reads one frame; what follows its end mark is left alone.
     static final class Reader implements Decompressor {
 
-        private final LZ4SafeDecompressor decompressor =
-                LZ4Factory.fastestInstance().safeDecompressor();
-        private final ByteBuffer compressed;
+        private final BatchPayload compressed;
         private final int end;
         private final int maxBlockSize;
         private final boolean blockChecksums;
         private int next;
         private boolean finished;
-        private byte[] block = new byte[0];
+        private byte[] in = NO_BYTES;
+        private byte[] block = NO_BYTES;
         private int blockNext;
         private int blockEnd;
 
-        Reader(ByteBuffer compressed) {
+        Reader(BatchPayload compressed) {
             this.compressed = compressed;
-            this.next = compressed.position();
-            this.end = compressed.limit();
+            this.end = compressed.size();
             need(7);
             if (littleEndian(next) != MAGIC) {
                 throw new MalformedMessageException("LZ4 data does not begin with a frame's magic number");
@@ -175,15 +173,32 @@ final class Lz4Frames {
             }
             int descriptorSize = 2 + ((flags & CONTENT_SIZE) != 0 ? Long.BYTES : 0);
             need(4 + descriptorSize + 1);
-            byte[] toHash = new byte[descriptorSize];
-            compressed.get(descriptor, toHash);
-            if ((byte) (hash().hash(toHash, 0, descriptorSize, 0) >>> 8)
-                    != compressed.get(descriptor + descriptorSize)) {
-                throw new MalformedMessageException("LZ4 frame header has a wrong checksum");
-            }
             this.maxBlockSize = 1 << (2 * (blockDescriptor >>> 4) + 8);
             this.blockChecksums = (flags & BLOCK_CHECKSUM) != 0;
             next = descriptor + descriptorSize + 1;
+        }
+
+        /// Walks the blocks instead of reading them.
+        DecompressionCost cost() {
+            long largest = 0;
+            long output = 0;
+            for (int word = nextWord(); word != 0; word = nextWord()) {
+                int size = word & ~STORED;
+                largest = Math.max(largest, size);
+                output += (word & STORED) != 0 ? size : largestOutput(size);
+                next += size + (blockChecksums ? 4 : 0);
+            }
+            return new DecompressionCost(largest + largestOutput((int) largest), output);
+        }
+
+        /// To be called before the first read.
+        Reader verifyHeader() {
+            byte[] descriptor = new byte[next - 5];
+            compressed.get(4, descriptor, 0, descriptor.length);
+            if ((byte) (hash().hash(descriptor, 0, descriptor.length, 0) >>> 8) != compressed.get(next - 1)) {
+                throw new MalformedMessageException("LZ4 frame header has a wrong checksum");
+            }
+            return this;
         }
 
         @Override
@@ -200,27 +215,40 @@ final class Lz4Frames {
             return count;
         }
 
-        private void nextBlock() {
+        /// Reads the size and kind of the next block, which is there in full; 0 at the end mark.
+        private int nextWord() {
             need(4);
             int word = littleEndian(next);
             next += 4;
-            if (word == 0) {
-                finished = true;
-                return;
-            }
             int size = word & ~STORED;
             if (size > maxBlockSize) {
                 throw new MalformedMessageException(
                         "An LZ4 block has " + size + " bytes, its frame allows " + maxBlockSize);
             }
-            need(size + (blockChecksums ? 4 : 0));
-            if (blockChecksums && hash().hash(compressed, next, size, 0) != littleEndian(next + size)) {
+            if (word != 0) {
+                need(size + (blockChecksums ? 4 : 0));
+            }
+            return word;
+        }
+
+        private void nextBlock() {
+            int word = nextWord();
+            if (word == 0) {
+                finished = true;
+                return;
+            }
+            int size = word & ~STORED;
+            if (in.length < size) {
+                in = new byte[size];
+            }
+            compressed.get(next, in, 0, size);
+            if (blockChecksums && hash().hash(in, 0, size, 0) != littleEndian(next + size)) {
                 throw new MalformedMessageException("An LZ4 block has a wrong checksum");
             }
             blockNext = 0;
             if ((word & STORED) != 0) {
                 reserve(size);
-                compressed.get(next, block, 0, size);
+                System.arraycopy(in, 0, block, 0, size);
                 blockEnd = size;
             } else {
                 blockEnd = decompress(size);
@@ -228,11 +256,15 @@ final class Lz4Frames {
             next += size + (blockChecksums ? 4 : 0);
         }
 
+        private int largestOutput(int size) {
+            return (int) Math.min(maxBlockSize, (long) size * MAX_EXPANSION);
+        }
+
         private int decompress(int size) {
-            int largest = (int) Math.min(maxBlockSize, (long) size * MAX_EXPANSION);
+            int largest = largestOutput(size);
             reserve(largest);
             try {
-                return decompressor.decompress(compressed, next, size, ByteBuffer.wrap(block), 0, largest);
+                return LZ4Factory.fastestInstance().safeDecompressor().decompress(in, 0, size, block, 0, largest);
             } catch (LZ4Exception e) {
                 throw new MalformedMessageException("Records are not sound LZ4 data: " + e.getMessage());
             }

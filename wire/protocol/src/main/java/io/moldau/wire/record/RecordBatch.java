@@ -58,8 +58,11 @@ public final class RecordBatch {
     static final int CONTROL_MASK = 0x20;
     static final int DELETE_HORIZON_MASK = 0x40;
 
+    // Its length, attributes, two deltas, the lengths of key and value, and the count of headers.
+    private static final int SMALLEST_RECORD = 7;
     // A record or a header with its buffers, roughly.
     private static final int RECORD_OBJECTS = 200;
+    private static final int CHECKSUM_PIECE = 64 << 10;
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(HEADER_SIZE);
 
@@ -93,6 +96,12 @@ public final class RecordBatch {
             case BAD_LENGTH -> throw RecordBatches.badLength(buffer, position);
             case OTHER_MAGIC -> throw new UnsupportedMagicException(buffer.get(position + MAGIC_OFFSET));
         };
+    }
+
+    /// A view of a batch of which only the header is in the buffer, at `position`. It serves the header's fields and
+    /// nothing that needs the records.
+    public RecordBatch wrapHeader(ByteBuffer header, int position) {
+        return wrapProbed(header, position);
     }
 
     // Asks for the same buffer, not for one with the same bytes.
@@ -234,6 +243,21 @@ public final class RecordBatch {
         return crc32c.getValue();
     }
 
+    /// The checksum of this header and a payload that may lie elsewhere, unsigned.
+    public long computeCrc(BatchPayload payload) {
+        crc32c.reset();
+        crc32c.update(buffer.slice(position + ATTRIBUTES_OFFSET, HEADER_SIZE - ATTRIBUTES_OFFSET));
+        byte[] piece = new byte[Math.min(payload.size(), CHECKSUM_PIECE)];
+        int at = 0;
+        while (at < payload.size()) {
+            int length = Math.min(piece.length, payload.size() - at);
+            payload.get(at, piece, 0, length);
+            crc32c.update(piece, 0, length);
+            at += length;
+        }
+        return crc32c.getValue();
+    }
+
     public boolean isCrcValid() {
         return crc() == computeCrc();
     }
@@ -266,13 +290,26 @@ public final class RecordBatch {
         writeCrc();
     }
 
-    void writeCrc() {
+    /// Sets the checksum to that of the bytes that are there.
+    public void writeCrc() {
         buffer.putInt(position + CRC_OFFSET, (int) computeCrc());
     }
 
     /// The whole batch as a buffer of its own that shares the bytes.
     public ByteBuffer slice() {
         return buffer.slice(position, sizeInBytes());
+    }
+
+    /// What follows the header. It shares the bytes.
+    public BatchPayload payload() {
+        return new BufferPayload(buffer, position + RECORDS_OFFSET, sizeInBytes() - RECORDS_OFFSET);
+    }
+
+    /// Whether the payload is large enough for the records that the header counts. Compressed records could take less
+    /// than a byte each, so false is a reason to read them and no proof.
+    public boolean hasPlausibleCount() {
+        long leastBytes = (long) recordCount() * (compressionId() == 0 ? SMALLEST_RECORD : 1);
+        return leastBytes >= 0 && leastBytes <= sizeInBytes() - RECORDS_OFFSET;
     }
 
     /// A cursor before the first record, to be closed.

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Walks the records of a batch and checks every length on the way.
 ///
-/// For a batch without compression it walks the batch's own bytes and creates nothing. A compressed one is decompressed
-/// piece by piece into a window that grows to the size of the largest record and no further. Reusable: [#open] starts
-/// with another batch. Not for use by several threads at once.
+/// For a batch without compression it walks the batch's own bytes and creates nothing. A compressed one is
+/// decompressed piece by piece into a window that grows to the size of the largest record and no further. Reusable:
+/// [#open] starts with another batch. Not for use by several threads at once. A [RecordScan] needs no memory for a
+/// record.
 ///
 /// Every method that moves throws [MalformedMessageException] for records that are not sound, and
 /// [DecompressionLimitException] for more of them than the reader is ready for.
@@ -90,8 +91,7 @@ public final class RecordCursor implements AutoCloseable {
             next = 0;
             end = 0;
             decompressedBytes = 0;
-            decompressor = compression.decompressor(
-                    batch.buffer().slice(start, length), decompressionLimits.maxZstdWindowLog());
+            decompressor = compression.decompressor(batch.payload(), decompressionLimits.maxZstdWindowLog());
         }
         return this;
     }
@@ -278,6 +278,7 @@ public final class RecordCursor implements AutoCloseable {
         if (open != null) {
             decompressor = null;
             open.close();
+            bytes = EMPTY;
             if (window.length > MAX_KEPT_WINDOW) {
                 window = new byte[0];
             }

@@ -2,7 +2,6 @@ package io.moldau.wire.record;
 
 import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.xerial.snappy.Snappy;
 
 /// Snappy as Kafka's clients write it: either in the framing of snappy-java (a 16-byte header, then blocks that each
@@ -21,7 +20,7 @@ final class SnappyDecompressor implements Decompressor {
     // A copy of 64 bytes takes three; nothing in the format expands more than that.
     private static final int MAX_EXPANSION = 22;
 
-    private final ByteBuffer compressed;
+    private final BatchPayload compressed;
     private final int end;
     private final boolean framed;
     private int next;
@@ -30,20 +29,42 @@ final class SnappyDecompressor implements Decompressor {
     private int blockNext;
     private int blockEnd;
 
-    SnappyDecompressor(ByteBuffer compressed) {
+    SnappyDecompressor(BatchPayload compressed) {
         this.compressed = compressed;
-        this.next = compressed.position();
-        this.end = compressed.limit();
-        this.framed = end - next >= FRAMING_HEADER && compressed.getLong(next) == MAGIC;
+        this.end = compressed.size();
+        this.framed = isAtHeader();
+    }
+
+    /// A block is decompressed as a whole, since a match may refer to any byte before it.
+    static DecompressionCost cost(BatchPayload compressed) {
+        var blocks = new SnappyDecompressor(compressed);
+        long largestInput = 0;
+        long largestOutput = 0;
+        long output = 0;
+        for (int length = blocks.nextLength(); length >= 0; length = blocks.nextLength()) {
+            int size = blocks.outputSize(length);
+            largestInput = Math.max(largestInput, length);
+            largestOutput = Math.max(largestOutput, size);
+            output += size;
+            blocks.next += length;
+        }
+        return new DecompressionCost(largestInput + largestOutput, output);
+    }
+
+    private boolean isAtHeader() {
+        return end - next >= FRAMING_HEADER
+                && compressed.getInt(next) == MAGIC_HEAD
+                && compressed.getInt(next + Integer.BYTES) == (int) MAGIC;
     }
 
     @Override
     public int read(byte[] target, int offset, int length) {
         while (blockNext == blockEnd) {
-            if (next == end) {
+            int blockLength = nextLength();
+            if (blockLength < 0) {
                 return -1;
             }
-            nextBlock();
+            decompress(blockLength);
         }
         int count = Math.min(length, blockEnd - blockNext);
         System.arraycopy(block, blockNext, target, offset, count);
@@ -51,29 +72,47 @@ final class SnappyDecompressor implements Decompressor {
         return count;
     }
 
-    private void nextBlock() {
+    /// Moves to the first byte of the next block and returns its compressed length, or -1 at the end.
+    private int nextLength() {
+        while (framed && end - next >= Integer.BYTES && compressed.getInt(next) == MAGIC_HEAD) {
+            skipHeader();
+        }
+        if (next == end) {
+            return -1;
+        }
         if (!framed) {
-            decompress(end - next);
-            return;
+            return end - next;
         }
         if (end - next < Integer.BYTES) {
             throw new MalformedMessageException("Snappy data ends inside the length of a block");
         }
         int length = compressed.getInt(next);
-        if (length == MAGIC_HEAD) {
-            skipHeader();
-            return;
-        }
         next += Integer.BYTES;
         if (length < 0 || length > end - next) {
             throw new MalformedMessageException(
                     "A snappy block says it has " + length + " bytes, " + (end - next) + " are left");
         }
-        decompress(length);
+        return length;
+    }
+
+    /// The varint that a block begins with.
+    private int outputSize(int length) {
+        long size = 0;
+        for (int i = 0; i < Math.min(length, 5); i++) {
+            byte b = compressed.get(next + i);
+            size |= (b & 0x7FL) << (7 * i);
+            if (b >= 0) {
+                if (size > Math.min((long) length * MAX_EXPANSION, Integer.MAX_VALUE - 8)) {
+                    throw new MalformedMessageException("A snappy block of " + length + " bytes says it holds " + size);
+                }
+                return (int) size;
+            }
+        }
+        throw new MalformedMessageException("A snappy block does not begin with its size");
     }
 
     private void skipHeader() {
-        if (end - next < FRAMING_HEADER || compressed.getLong(next) != MAGIC) {
+        if (!isAtHeader()) {
             throw new MalformedMessageException("Snappy data has a broken framing header");
         }
         int compatibleVersion = compressed.getInt(next + 12);
@@ -84,17 +123,13 @@ final class SnappyDecompressor implements Decompressor {
     }
 
     private void decompress(int length) {
+        int size = outputSize(length);
         if (in.length < length) {
             in = new byte[length];
         }
         compressed.get(next, in, 0, length);
         next += length;
         try {
-            int size = Snappy.uncompressedLength(in, 0, length);
-            if (size < 0 || size > (long) length * MAX_EXPANSION) {
-                throw new MalformedMessageException(
-                        "A snappy block of " + length + " bytes says it holds " + (size & 0xFFFF_FFFFL));
-            }
             if (block.length < size) {
                 block = new byte[size];
             }

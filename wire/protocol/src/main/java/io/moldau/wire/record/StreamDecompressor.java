@@ -7,13 +7,17 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 
 /// Decompression by a library's input stream: gzip and zstd.
 final class StreamDecompressor implements Decompressor {
 
     private static final int GZIP_INPUT_BUFFER = 4096;
+    private static final int GZIP_MAGIC_AND_DEFLATE = 0x1F8B08;
+    // A window of 32 KiB, the inflater's tables and the input buffer.
+    private static final int GZIP_MEMORY = 64 << 10;
+    // Two bits can stand for a match of 258 bytes.
+    private static final int GZIP_MAX_EXPANSION = 1032;
 
     private final String codec;
     private final InputStream stream;
@@ -23,7 +27,14 @@ final class StreamDecompressor implements Decompressor {
         this.stream = stream;
     }
 
-    static Decompressor gzip(ByteBuffer compressed) {
+    static DecompressionCost gzipCost(BatchPayload compressed) {
+        if (compressed.size() < Integer.BYTES || compressed.getInt(0) >>> 8 != GZIP_MAGIC_AND_DEFLATE) {
+            throw new MalformedMessageException("gzip data does not begin with its magic number");
+        }
+        return new DecompressionCost(GZIP_MEMORY, (long) GZIP_MAX_EXPANSION * compressed.size());
+    }
+
+    static Decompressor gzip(BatchPayload compressed) {
         try {
             return new StreamDecompressor("gzip", new GZIPInputStream(new BufferInput(compressed), GZIP_INPUT_BUFFER));
         } catch (IOException e) {
@@ -31,7 +42,7 @@ final class StreamDecompressor implements Decompressor {
         }
     }
 
-    static Decompressor zstd(ByteBuffer compressed, int maxWindowLog) {
+    static Decompressor zstd(BatchPayload compressed, int maxWindowLog) {
         try {
             var stream = new ZstdInputStreamNoFinalizer(new BufferInput(compressed), RecyclingBufferPool.INSTANCE);
             stream.setLongMax(maxWindowLog);
@@ -65,17 +76,16 @@ final class StreamDecompressor implements Decompressor {
         return new MalformedMessageException("Records are not sound " + codec + " data: " + reason);
     }
 
-    /// Reads a buffer, from its position to its limit, by absolute gets.
+    /// Reads a payload from its first byte to its last.
     private static final class BufferInput extends InputStream {
 
-        private final ByteBuffer buffer;
+        private final BatchPayload buffer;
         private final int end;
         private int next;
 
-        BufferInput(ByteBuffer buffer) {
+        BufferInput(BatchPayload buffer) {
             this.buffer = buffer;
-            this.next = buffer.position();
-            this.end = buffer.limit();
+            this.end = buffer.size();
         }
 
         @Override
