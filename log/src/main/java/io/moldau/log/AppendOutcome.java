@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.Errors;
+import io.moldau.log.append.Rejection;
 import io.moldau.log.producer.VerificationGuard;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,7 +35,14 @@ public sealed interface AppendOutcome {
     record Unverified(VerificationGuard guard) implements AppendOutcome {}
 
     /// Nothing was appended.
-    record Rejected(Errors error, String message, List<RecordError> recordErrors) implements AppendOutcome {}
+    record Rejected(Errors error, String message, List<RecordError> recordErrors) implements AppendOutcome {
+        public static Rejected of(Rejection rejection) {
+            var errors = rejection.recordErrors().stream()
+                    .map(e -> new RecordError(e.batchIndex(), e.message()))
+                    .toList();
+            return new Rejected(rejection.error(), rejection.message(), errors);
+        }
+    }
 
     /// One record to blame (KIP-467).
     record RecordError(int batchIndex, String message) {}

@@ -135,7 +135,7 @@ final class BatchWriter {
         producers.appended(size);
         content.publishAppended(size, newEnd);
         environment.metrics().appended(size);
-        if (newEnd - content.state().view().recoveryPoint() >= settings.config().flushMessages()) {
+        if (newEnd - content.state().view().recoveryPoint() >= settings.flushMessagesInAppend()) {
             saver.flushUnderLock();
         }
     }

@@ -5,6 +5,7 @@ import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -13,6 +14,7 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -307,11 +309,7 @@ public final class FutureLog {
         var buffer = read(part.source, from, end, scratch);
         int whole = wholeBatches(part, buffer, end);
         if (whole == 0) {
-            buffer = read(part.source, from, end, ByteBuffer.allocate(sizeOfFirst(part, buffer, end)));
-            whole = wholeBatches(part, buffer, end);
-            if (whole == 0) {
-                throw damaged(part, from);
-            }
+            return copyLargeBatch(part, sizeOfFirst(part, buffer, end), scratch);
         }
         write(part, buffer.limit(whole).position(0));
         part.copied = from + whole;
@@ -326,6 +324,48 @@ public final class FutureLog {
             endOffset = Math.max(endOffset, batch.nextOffset());
         }
         return whole;
+    }
+
+    /// Copies one batch that is larger than the buffer, piece by piece.
+    private int copyLargeBatch(Part part, int size, ByteBuffer scratch) throws IOException {
+        int from = part.copied;
+        var batch = checkedHeader(part, size);
+        try {
+            while (part.copied < from + size) {
+                var piece = read(part.source, part.copied, from + size, scratch);
+                int length = piece.remaining();
+                if (length == 0) {
+                    throw damaged(part, from);
+                }
+                write(part, piece);
+                part.copied += length;
+            }
+        } finally {
+            if (part.copied < from + size) {
+                // The copy must not end inside a batch: what was written is compared or truncated next time.
+                part.reusable = Math.max(part.reusable, part.copied);
+                part.copied = from;
+            }
+            part.copy.publish(part.copied);
+        }
+        part.copy.index(batch, from, log.config().indexIntervalBytes());
+        endOffset = Math.max(endOffset, batch.nextOffset());
+        return size;
+    }
+
+    private static RecordBatch checkedHeader(Part part, int size) throws IOException {
+        FilePayload.Source file = part.source.file()::read;
+        var batch = FilePayload.header(file, part.copied);
+        try {
+            if (size < RecordBatch.HEADER_SIZE
+                    || batch.magic() != RecordBatch.MAGIC_V2
+                    || batch.crc() != batch.computeCrc(new FilePayload(file, part.copied, size))) {
+                throw damaged(part, part.copied);
+            }
+            return batch;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     private static ByteBuffer read(LogSegment source, int from, int end, ByteBuffer buffer) throws IOException {

@@ -12,8 +12,6 @@ import io.moldau.log.producer.SequenceCheck;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.record.Compression;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import io.moldau.wire.record.TimestampType;
@@ -83,6 +81,9 @@ final class LeaderAppender {
             return refuse(step);
         }
         var batch = batches.batch();
+        if (context.origin() == AppendOrigin.VALIDATED_CLIENT) {
+            return appendOne(batch, null, context);
+        }
         var rejection = validator.validate(batch, settings.rules(), context.origin(), context.nowMs(), partition());
         if (rejection != null) {
             return rejected(rejection);
@@ -115,10 +116,7 @@ final class LeaderAppender {
     }
 
     private static AppendOutcome.Rejected rejected(Rejection rejection) {
-        var errors = rejection.recordErrors().stream()
-                .map(e -> new AppendOutcome.RecordError(e.batchIndex(), e.message()))
-                .toList();
-        return new AppendOutcome.Rejected(rejection.error(), rejection.message(), errors);
+        return AppendOutcome.Rejected.of(rejection);
     }
 
     private boolean mustRecompress(RecordBatch batch) {
@@ -221,17 +219,15 @@ final class LeaderAppender {
                             batch,
                             wanted,
                             settings.config().levelOf(wanted),
-                            DecompressionLimits.DEFAULT,
+                            settings.rules().limits(),
                             settings.rules().maxMessageBytes());
                     if (part == null) {
-                        rejection = tooLargeAfterwards(wanted);
+                        rejection = BatchValidator.tooLargeAfterRecompression(wanted, settings.rules(), partition());
                     } else {
                         parts.add(part);
                     }
                 } catch (MalformedMessageException e) {
-                    rejection = new Rejection(
-                            Errors.INVALID_RECORD,
-                            "A batch for " + partition() + " holds records that cannot be read: " + e.getMessage());
+                    rejection = BatchValidator.unreadable(e, partition());
                 }
                 if (rejection != null) {
                     return rejected(rejection);
@@ -252,15 +248,6 @@ final class LeaderAppender {
             return appendOne(RecordBatch.at(part), rewrite ? part : null, context);
         }
         return appendAll(parts, rewrite, context);
-    }
-
-    private Rejection tooLargeAfterwards(Compression codec) {
-        return new Rejection(
-                Errors.MESSAGE_TOO_LARGE,
-                "A batch for " + partition() + " has more than "
-                        + settings.rules().maxMessageBytes() + " bytes once "
-                        + (codec == Compression.NONE ? "decompressed" : "compressed with " + codec.configName())
-                        + ", which exceeds max.message.bytes: raise it or send smaller batches");
     }
 
     private AppendOutcome appendAll(List<ByteBuffer> parts, boolean rewrite, AppendContext context) throws IOException {

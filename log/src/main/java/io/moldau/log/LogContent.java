@@ -23,6 +23,10 @@ final class LogContent {
     private static final LogSegment[] NO_SEGMENTS = new LogSegment[0];
 
     private final ReentrantLock lock = new ReentrantLock();
+    /// Held by whoever moves the log's start or writes it to the journal. Taken before the append lock and kept
+    /// over an fsync, for which that one is released. Appends and reads never take it.
+    final Object startLock = new Object();
+
     private final LogHome home;
     private final LogSettings settings;
     private final LogEpochs epochs;

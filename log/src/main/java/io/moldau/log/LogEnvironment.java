@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.time.Time;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.storage.LogStorage;
@@ -24,9 +25,10 @@ public record LogEnvironment(
         long checkedForNanos,
         IntSupplier producerIdExpirationMs,
         WatchList watchList,
-        ProducerMemory producerMemory) {
+        ProducerMemory producerMemory,
+        RecordMemory recordMemory) {
 
-    /// Without a bound on producer states.
+    /// Without bounds on memory.
     public LogEnvironment(
             LogStorage storage,
             Time time,
@@ -47,6 +49,7 @@ public record LogEnvironment(
                 checkedForNanos,
                 producerIdExpirationMs,
                 watchList,
-                ProducerMemory.unlimited());
+                ProducerMemory.unlimited(),
+                RecordMemory.of(MemoryBudget.unlimited()));
     }
 }

@@ -193,6 +193,13 @@ final class LogReader {
     }
 
     private @Nullable TimestampAndOffset lookUp(Search search) {
+        var memory = environment.recordMemory();
+        try (var _ = memory.lookups().reserve(TimeLookup.MEMORY_BYTES)) {
+            return lookUp(search, new BatchReader(memory.decompression()));
+        }
+    }
+
+    private @Nullable TimestampAndOffset lookUp(Search search, BatchReader reader) {
         while (true) {
             var current = content.opened();
             var view = current.view();
@@ -201,7 +208,8 @@ final class LogReader {
                     current.activeSize(),
                     view.logStartOffset(),
                     (segment, offset, bytes) -> checked(current, segment, offset, bytes),
-                    environment.scratch().get());
+                    environment.scratch().get(),
+                    reader);
             try {
                 return search.in(lookup);
             } catch (IOException e) {

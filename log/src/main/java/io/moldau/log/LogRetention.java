@@ -82,30 +82,59 @@ final class LogRetention {
     }
 
     private int letGo(LogState seen, int wanted, long nowMs) throws IOException {
+        synchronized (content.startLock) {
+            int count = wanted;
+            if (count == seen.segments().length) {
+                if (rollUnchanged(seen, nowMs)) {
+                    syncNewSegment();
+                } else {
+                    count--;
+                }
+            }
+            return count == 0 ? 0 : publishWithout(seen, count, nowMs);
+        }
+    }
+
+    /// Begins a new segment unless the log has changed.
+    private boolean rollUnchanged(LogState seen, long nowMs) throws IOException {
+        content.lock();
+        try {
+            var state = content.state();
+            long end = state.view().logEndOffset();
+            if (home.isRetired()
+                    || !Arrays.equals(state.segments(), seen.segments())
+                    || end != seen.view().logEndOffset()) {
+                return false;
+            }
+            home.beforeChange();
+            activeSegment.roll(end, nowMs);
+            return true;
+        } finally {
+            content.unlock();
+        }
+    }
+
+    /// The log must not look as if it had been lost, so what is left of it is durable before the rest goes.
+    private void syncNewSegment() {
+        try {
+            home.sync();
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        }
+    }
+
+    private int publishWithout(LogState seen, int count, long nowMs) throws IOException {
         content.lock();
         try {
             var state = content.state();
             var view = state.view();
             var segments = state.segments();
-            int count = wanted;
             if (home.isRetired()
-                    || segments.length < count
+                    || segments.length <= count
                     || !Arrays.equals(segments, 0, count, seen.segments(), 0, count)) {
                 return 0;
             }
-            if (count == segments.length && view.logEndOffset() != seen.view().logEndOffset()) {
-                count--;
-            }
-            if (count == 0) {
-                return 0;
-            }
             home.beforeChange();
-            if (count == segments.length) {
-                activeSegment.roll(view.logEndOffset(), nowMs);
-                // The log must not look as if it had been lost, so what is left of it comes first.
-                home.sync();
-                segments = content.state().segments();
-            }
             long start = Math.max(view.logStartOffset(), segments[count].baseOffset());
             long word = home.logStartMoved(start);
             content.beginAt(start, Arrays.copyOfRange(segments, count, segments.length));

@@ -158,6 +158,13 @@ final class LogSaver {
         if (!home.isUnsaved()) {
             return;
         }
+        // A summary must not take back a log start that is in the journal and not published yet.
+        synchronized (content.startLock) {
+            saveSummary(owner, sink);
+        }
+    }
+
+    private void saveSummary(LogJournal owner, SummarySink sink) {
         content.lock();
         try {
             if (home.place().journal() != owner) {

@@ -8,12 +8,13 @@ import java.util.random.RandomGenerator;
 
 /// A log's configuration as it is now, and what follows from it for appends and for rolls.
 ///
-/// Changed under the log's lock; the configuration may be asked for by any thread, the rest under the lock.
+/// Changed under the log's lock; any thread may ask for the configuration and the rules, the rest under the lock.
 final class LogSettings {
 
     private final RandomGenerator random;
     private volatile LogConfig config;
-    private AppendRules rules;
+    private volatile AppendRules rules;
+    private volatile boolean flushesDeferred;
     private RollPolicy rollPolicy;
 
     /// @param random for the jitter of segment rolls
@@ -31,6 +32,15 @@ final class LogSettings {
     /// What a batch must be like.
     AppendRules rules() {
         return rules;
+    }
+
+    /// After how many records an append itself flushes the log.
+    long flushMessagesInAppend() {
+        return flushesDeferred ? Long.MAX_VALUE : config.flushMessages();
+    }
+
+    void deferFlushes() {
+        flushesDeferred = true;
     }
 
     /// When a segment is full.
@@ -57,7 +67,16 @@ final class LogSettings {
                 config.timestampBeforeMaxMs(),
                 config.timestampAfterMaxMs(),
                 config.fullValidation(),
-                DecompressionLimits.DEFAULT);
+                limitsOf(config));
+    }
+
+    /// A batch may expand to what the topic would accept uncompressed.
+    private static DecompressionLimits limitsOf(LogConfig config) {
+        var defaults = DecompressionLimits.DEFAULT;
+        return config.maxMessageBytes() <= defaults.maxBatchBytes()
+                ? defaults
+                : new DecompressionLimits(
+                        defaults.maxRecordBytes(), config.maxMessageBytes(), defaults.maxZstdWindowLog());
     }
 
     private static RollPolicy rollPolicyOf(LogConfig config, RandomGenerator random) {

@@ -1,8 +1,11 @@
 package io.moldau.log;
 
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.LogFile;
 import io.moldau.wire.protocol.FileRecords;
+import io.moldau.wire.record.BatchPayload;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,6 +47,16 @@ public final class LogSlice implements FileRecords {
     @Override
     public long position() {
         return position;
+    }
+
+    /// The header of the batch that begins so many bytes into the region, without its records.
+    public RecordBatch headerAt(int from) throws IOException {
+        return FilePayload.header(file()::read, position + from);
+    }
+
+    /// The payload of that batch, read on demand while a reference is held.
+    public BatchPayload payloadAt(int from, int batchSize) {
+        return new FilePayload(file()::read, position + from, batchSize);
     }
 
     /// Copies the region, or as much of it as fits, into a buffer.

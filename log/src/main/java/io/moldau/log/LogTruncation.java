@@ -49,6 +49,12 @@ final class LogTruncation {
     /// Cuts the log so that it ends at `offset`, or before the batch that holds it, or where the last batch before it
     /// ends. Leader epochs that begin there or behind are forgotten, also where the log itself is short enough.
     void truncateTo(long offset) {
+        synchronized (content.startLock) {
+            truncate(offset);
+        }
+    }
+
+    private void truncate(long offset) {
         content.lock();
         try {
             content.ensureOpen();
@@ -153,6 +159,12 @@ final class LogTruncation {
 
     /// Throws everything away; the log is empty and begins at `offset`.
     void truncateFullyAndStartAt(long offset) {
+        synchronized (content.startLock) {
+            truncateFully(offset);
+        }
+    }
+
+    private void truncateFully(long offset) {
         content.lock();
         try {
             content.ensureOpen();
@@ -220,10 +232,25 @@ final class LogTruncation {
 
     // ---- from the start
 
-    /// Makes everything below `offset` unreadable. Durable on return.
+    /// Makes everything below `offset` unreadable. Durable on return, and before readers see it; appends go on
+    /// meanwhile.
     ///
     /// @throws ApiException `OFFSET_OUT_OF_RANGE` behind the high watermark
     void advanceLogStart(long offset) {
+        synchronized (content.startLock) {
+            try {
+                if (prepareToAdvance(offset)) {
+                    home.logStartAdvanced(offset);
+                    publishLogStart(offset);
+                }
+            } catch (IOException e) {
+                throw home.unlessFull(e);
+            }
+        }
+    }
+
+    /// @return false if the log begins there already
+    private boolean prepareToAdvance(long offset) throws IOException {
         content.lock();
         try {
             content.ensureOpen();
@@ -234,14 +261,20 @@ final class LogTruncation {
                                 + content.highWatermark() + ", not up to " + offset);
             }
             if (offset <= content.state().view().logStartOffset()) {
-                return;
+                return false;
             }
             home.beforeChange();
-            home.logStartAdvanced(offset);
+            return true;
+        } finally {
+            content.unlock();
+        }
+    }
+
+    private void publishLogStart(long offset) {
+        content.lock();
+        try {
             guard.started(offset);
             content.beginAt(offset, content.state().segments());
-        } catch (IOException e) {
-            throw home.unlessFull(e);
         } finally {
             content.unlock();
         }

@@ -6,6 +6,7 @@ import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.append.AppendRules;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.IdleBytes;
@@ -139,6 +140,22 @@ public final class PartitionLog {
 
     public LogConfig config() {
         return settings.config();
+    }
+
+    /// What the topic demands of batches now.
+    public AppendRules appendRules() {
+        return settings.rules();
+    }
+
+    /// The node's memory for reading records.
+    public RecordMemory recordMemory() {
+        return environment.recordMemory();
+    }
+
+    /// From now on appends do not fsync for `flush.messages`: the caller does, by [#flushRecords] on a thread that
+    /// may wait.
+    public void deferFlushes() {
+        settings.deferFlushes();
     }
 
     public void updateConfig(LogConfig newConfig) {
@@ -579,7 +596,9 @@ public final class PartitionLog {
     /// @return null if the copy is not ready
     @Nullable
     Vacated moveTo(FutureLog copy) {
-        return replacement().moveTo(copy);
+        synchronized (content.startLock) {
+            return replacement().moveTo(copy);
+        }
     }
 
     // ---- flushing and saving
@@ -631,7 +650,9 @@ public final class PartitionLog {
     ///
     /// @return what the directory should remember, null if there is nothing on disk
     public @Nullable LogSummary close() {
-        return closing().close();
+        synchronized (content.startLock) {
+            return closing().close();
+        }
     }
 
     /// Lets go of the files without a word, as after a failure of the directory.
@@ -643,6 +664,8 @@ public final class PartitionLog {
     ///
     /// @return the new name, null if there never was a directory
     public @Nullable Path renameForDeletion(String newName) {
-        return closing().renameForDeletion(newName);
+        synchronized (content.startLock) {
+            return closing().renameForDeletion(newName);
+        }
     }
 }

@@ -2,22 +2,29 @@ package io.moldau.log;
 
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.log.storage.CorruptLogException;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.record.DecompressionLimits;
-import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordCursor;
+import io.moldau.wire.record.DecompressionLimitException;
+import io.moldau.wire.record.RecordScan;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds records by their time, and the time of records. Believes no batch that was not checked: damage on the way
-/// is an error and not another answer. Only records that nobody has any more are passed over.
+/// is an error and not another answer. Records that nobody has any more are passed over, and so are those that a
+/// producer wrote with a valid checksum and that cannot be read.
 ///
-/// Works on one state of a log, on the thread that asks; reads the disk.
+/// Works on one state of a log, on the thread that asks; reads the disk, and holds neither a batch nor a record.
 final class TimeLookup {
 
+    /// What one look-up allocates, apart from the codec's memory.
+    static final int MEMORY_BYTES = RecordScan.WINDOW_BYTES + FilePayload.BUFFER_BYTES;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TimeLookup.class);
     private static final int PART_BYTES = 64 << 10;
 
     /// Gives batches that a reader may have.
@@ -39,9 +46,18 @@ final class TimeLookup {
     private final long logStartOffset;
     private final Checked checked;
     private final ByteBuffer scratch;
+    private final BatchReader reader;
+    private @Nullable TimestampAndOffset greatestSeen;
 
     /// @param scratch may be used by `checked` too
-    TimeLookup(LogSegment[] segments, int activeSize, long logStartOffset, Checked checked, ByteBuffer scratch) {
+    TimeLookup(
+            LogSegment[] segments,
+            int activeSize,
+            long logStartOffset,
+            Checked checked,
+            ByteBuffer scratch,
+            BatchReader reader) {
+        this.reader = reader;
         this.segments = segments;
         this.activeSize = activeSize;
         this.logStartOffset = logStartOffset;
@@ -78,7 +94,52 @@ final class TimeLookup {
                 newest = i;
             }
         }
-        return newest < 0 ? null : firstAtOrBehind(newest, segments[newest].maxTimestamp());
+        if (newest < 0) {
+            return null;
+        }
+        var found = firstAtOrBehind(newest, segments[newest].maxTimestamp());
+        return found != null ? found : greatestByRecords();
+    }
+
+    /// For a log whose greatest header timestamp belongs to no readable record. Reads each batch whose header
+    /// promises more than has been seen, in the newest segments first.
+    private @Nullable TimestampAndOffset greatestByRecords() throws IOException {
+        for (int i = segments.length - 1; i >= 0 && isOfUse(i); i--) {
+            var segment = segments[i];
+            if (mayExceed(segment.peekMaxTimestamp(), segment.baseOffset())) {
+                walk(i, logStartOffset, header -> {
+                    if (mayExceed(header.maxTimestamp(), header.baseOffset())) {
+                        noteGreatest(segment, header);
+                    }
+                    return null;
+                });
+            }
+        }
+        return greatestSeen;
+    }
+
+    private boolean mayExceed(long timestamp, long offset) {
+        var seen = greatestSeen;
+        return seen == null
+                ? timestamp >= 0
+                : timestamp > seen.timestamp() || (timestamp == seen.timestamp() && offset < seen.offset());
+    }
+
+    private void noteGreatest(LogSegment segment, BatchHeader header) throws IOException {
+        var before = greatestSeen;
+        try (reader) {
+            var records = open(segment, header);
+            while (records.next()) {
+                if (records.offset() >= logStartOffset && mayExceed(records.timestamp(), records.offset())) {
+                    greatestSeen = new TimestampAndOffset(records.timestamp(), records.offset(), header.leaderEpoch());
+                }
+            }
+        } catch (MalformedMessageException e) {
+            greatestSeen = before;
+            passOver(segment, header, e);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /// The first record at or behind `offset`, null if there is none.
@@ -144,22 +205,42 @@ final class TimeLookup {
         }
     }
 
-    private static @Nullable TimestampAndOffset find(
-            LogSegment segment, BatchHeader header, long timestamp, long fromOffset) throws IOException {
-        var buffer = ByteBuffer.allocate(header.sizeInBytes());
-        segment.file().read(buffer, header.position());
-        try (var cursor = new RecordCursor()) {
-            var batch = RecordBatch.at(buffer.flip());
-            cursor.open(batch, DecompressionLimits.DEFAULT);
-            while (cursor.next()) {
-                if (cursor.timestamp() >= timestamp && cursor.offset() >= fromOffset) {
-                    return new TimestampAndOffset(cursor.timestamp(), cursor.offset(), batch.partitionLeaderEpoch());
+    private @Nullable TimestampAndOffset find(LogSegment segment, BatchHeader header, long timestamp, long fromOffset)
+            throws IOException {
+        try (reader) {
+            var records = open(segment, header);
+            while (records.next()) {
+                records.readBody(null);
+                if (records.timestamp() >= timestamp && records.offset() >= fromOffset) {
+                    return new TimestampAndOffset(records.timestamp(), records.offset(), header.leaderEpoch());
                 }
             }
             return null;
+        } catch (DecompressionLimitException e) {
+            // A consumer may be able to read it. One that starts at its first record misses nothing.
+            return new TimestampAndOffset(
+                    header.maxTimestamp(), Math.max(header.baseOffset(), fromOffset), header.leaderEpoch());
         } catch (MalformedMessageException e) {
-            throw new CorruptLogException("The batch at byte " + header.position() + " of '" + segment.path()
-                    + "' is damaged: " + e.getMessage());
+            passOver(segment, header, e);
+            return null;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
+    }
+
+    private RecordScan open(LogSegment segment, BatchHeader header) throws IOException {
+        FilePayload.Source file = segment.file()::read;
+        return reader.open(
+                FilePayload.header(file, header.position()),
+                new FilePayload(file, header.position(), header.sizeInBytes()));
+    }
+
+    /// At debug level, since any client can repeat a look-up.
+    private static void passOver(LogSegment segment, BatchHeader header, MalformedMessageException cause) {
+        LOG.debug(
+                "A look-up by time passes over an unreadable batch file={} offset={} reason={}",
+                segment.path(),
+                header.baseOffset(),
+                cause.getMessage());
     }
 }

@@ -7,10 +7,13 @@ public enum AppendOrigin {
     /// A coordinator of this node writing to its internal topic.
     COORDINATOR,
     /// The transaction coordinator's commit and abort markers.
-    TRANSACTION_MARKER;
+    TRANSACTION_MARKER,
+    /// A produce request whose one batch has passed [BatchValidator] and has the topic's codec. The log checks only
+    /// what depends on its own state, so that nothing slow happens under its lock.
+    VALIDATED_CLIENT;
 
     /// Whether the batch comes from outside the node.
     public boolean isClient() {
-        return this == CLIENT;
+        return this == CLIENT || this == VALIDATED_CLIENT;
     }
 }

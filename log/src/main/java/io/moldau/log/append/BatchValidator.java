@@ -4,32 +4,56 @@ import io.moldau.common.Errors;
 import io.moldau.common.time.Durations;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.DecompressionCost;
 import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordCursor;
-import java.nio.ByteBuffer;
+import io.moldau.wire.record.RecordScan;
+import io.moldau.wire.record.TimestampType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a batch may be appended by a leader.
 ///
-/// Reads the header and the checksum, and for a batch without compression that the records fill it exactly. Every
-/// record is looked at only where a rule needs that: on a compacted topic (keys), with a bound on old
-/// timestamps, and with full validation. So a compressed batch is not decompressed on an ordinary topic; this is
-/// a deliberate difference from Kafka, which decompresses every one.
+/// Every record of an uncompressed batch is checked, and its header gets the records' greatest timestamp, as in
+/// Kafka. The same holds for a compressed batch only where [#mustDecompress] says so, or where the caller wants it.
+/// Kafka decompresses every batch.
 ///
-/// Pure; reusable, and owned by whoever holds the log's append lock.
+/// Pure, except that it corrects the header in place.
 public final class BatchValidator {
 
     private static final int RECORDS_NAMED = 3;
 
-    private final RecordCursor cursor = new RecordCursor();
+    /// A few compressed bytes can hold millions of records, and each one that is blamed costs a message.
+    private static final int MOST_RECORD_ERRORS = 1000;
 
-    /// Why the batch is refused, null if it is not.
+    /// All checks in one: why the batch is refused, null if it is not.
     ///
     /// @param partition for the message
     public @Nullable Rejection validate(
             RecordBatch batch, AppendRules rules, AppendOrigin origin, long nowMs, Object partition) {
+        var rejection = checkHeader(batch, rules, origin, partition);
+        if (rejection != null) {
+            return rejection;
+        }
+        try {
+            if (batch.compression() == Compression.NONE) {
+                return checkUncompressed(batch, rules, nowMs, partition);
+            }
+            if (!mustDecompress(batch, batch.compression().cost(batch.payload()), rules, nowMs)) {
+                return null;
+            }
+            try (var scan = new RecordScan()) {
+                scan.open(batch, batch.payload(), rules.limits().maxBatchBytes());
+                return checkRecords(batch, scan, rules, nowMs, partition);
+            }
+        } catch (MalformedMessageException e) {
+            return unreadable(e, partition);
+        }
+    }
+
+    /// Size, checksum and the fields that need no record: why the batch is refused, null if it is not.
+    public static @Nullable Rejection checkHeader(
+            RecordBatch batch, AppendRules rules, AppendOrigin origin, Object partition) {
         int size = batch.sizeInBytes();
         if (size > rules.maxMessageBytes()) {
             return new Rejection(
@@ -63,60 +87,94 @@ public final class BatchValidator {
         if (batch.isTransactional() && !batch.hasProducerId()) {
             return invalid("A transactional batch for " + partition + " has no producer id");
         }
-        try {
-            boolean timesSuspect = rules.boundsNewTimestamps() && isAhead(batch, rules, nowMs);
-            if (timesSuspect || (rules.needsRecords() && !batch.isControl())) {
-                return validateRecords(batch, rules, nowMs, partition);
-            }
-            if (batch.compression() == Compression.NONE) {
-                checkRecordsFillBatch(batch);
-            }
-            return null;
-        } catch (MalformedMessageException e) {
-            return invalid("A batch for " + partition + " holds records that cannot be read: " + e.getMessage());
-        }
+        return null;
+    }
+
+    /// Whether the records of a compressed batch have to be read, whoever sent it: a rule needs them, or the header
+    /// is unset or implausible.
+    public static boolean mustDecompress(RecordBatch batch, DecompressionCost cost, AppendRules rules, long nowMs) {
+        return rules.needsRecords()
+                || !batch.hasPlausibleCount()
+                || batch.hasDeleteHorizon()
+                || cost.maxOutputBytes() > RecordScan.MAX_BATCH_BYTES
+                || (!rules.logAppendTime() && !hasPlausibleTimes(batch, latest(rules, nowMs)));
+    }
+
+    /// The base timestamp is the first record's.
+    private static boolean hasPlausibleTimes(RecordBatch batch, long latest) {
+        long base = batch.baseTimestamp();
+        long max = batch.maxTimestamp();
+        return batch.timestampType() == TimestampType.CREATE_TIME
+                && base > 0
+                && (batch.recordCount() == 1 ? max == base : max >= base)
+                && max <= latest;
+    }
+
+    /// The rejection of a batch whose records could not be read.
+    public static Rejection unreadable(MalformedMessageException cause, Object partition) {
+        return invalid("A batch for " + partition + " holds records that cannot be read: " + cause.getMessage());
     }
 
     private static Rejection invalid(String message) {
         return new Rejection(Errors.INVALID_RECORD, message);
     }
 
-    private static boolean isAhead(RecordBatch batch, AppendRules rules, long nowMs) {
-        long latest = Durations.plus(nowMs, rules.timestampAfterMaxMs());
-        return batch.maxTimestamp() > latest || batch.baseTimestamp() > latest;
+    private static long earliest(AppendRules rules, long nowMs) {
+        return rules.boundsOldTimestamps() ? nowMs - rules.timestampBeforeMaxMs() : Long.MIN_VALUE;
     }
 
-    private @Nullable Rejection validateRecords(RecordBatch batch, AppendRules rules, long nowMs, Object partition) {
-        long earliest = rules.boundsOldTimestamps() ? nowMs - rules.timestampBeforeMaxMs() : Long.MIN_VALUE;
-        long latest = rules.boundsNewTimestamps() ? Durations.plus(nowMs, rules.timestampAfterMaxMs()) : Long.MAX_VALUE;
+    private static long latest(AppendRules rules, long nowMs) {
+        return rules.boundsNewTimestamps() ? Durations.plus(nowMs, rules.timestampAfterMaxMs()) : Long.MAX_VALUE;
+    }
+
+    /// [#checkRecords] for an uncompressed batch, without allocation if it is valid.
+    public static @Nullable Rejection checkUncompressed(
+            RecordBatch batch, AppendRules rules, long nowMs, Object partition) {
+        long max =
+                PlainRecords.maxTimestamp(batch, needsKeys(batch, rules), earliest(rules, nowMs), latest(rules, nowMs));
+        if (max != PlainRecords.INVALID) {
+            correctHeader(batch, rules, max);
+            return null;
+        }
+        try (var scan = new RecordScan()) {
+            return checkRecords(batch, scan.open(batch, batch.payload(), 0), rules, nowMs, partition);
+        }
+    }
+
+    /// Checks every record of a batch that has passed [#checkHeader], and corrects the header's greatest timestamp.
+    ///
+    /// @param records a scan of the batch, before its first record
+    /// @return why the batch is refused, null if it is not
+    /// @throws MalformedMessageException if the records cannot be read
+    public static @Nullable Rejection checkRecords(
+            RecordBatch batch, RecordScan records, AppendRules rules, long nowMs, Object partition) {
+        long earliest = earliest(rules, nowMs);
+        long latest = latest(rules, nowMs);
+        boolean needsKeys = needsKeys(batch, rules);
         List<Rejection.RecordError> errors = new ArrayList<>(0);
         boolean timestampAtFault = false;
-        cursor.open(batch, rules.limits());
-        try {
-            while (cursor.next()) {
-                if (cursor.offsetDelta() != cursor.index()) {
-                    return invalid("Record " + cursor.index() + " of a batch for " + partition + " has offset delta "
-                            + cursor.offsetDelta());
-                }
-                if (rules.compact() && !cursor.hasKey()) {
-                    errors.add(new Rejection.RecordError(
-                            cursor.index(),
-                            "Record " + cursor.index() + " has no key, and the topic of " + partition
-                                    + " is compacted: every record needs one"));
-                }
-                long timestamp = cursor.timestamp();
-                if (timestamp != RecordBatch.NO_TIMESTAMP && (timestamp < earliest || timestamp > latest)) {
-                    timestampAtFault = true;
-                    errors.add(new Rejection.RecordError(
-                            cursor.index(),
-                            "Record " + cursor.index() + " has timestamp " + timestamp + ", allowed is "
-                                    + (earliest == Long.MIN_VALUE ? "anything" : earliest) + " to " + latest));
-                }
+        long max = RecordBatch.NO_TIMESTAMP;
+        // Offsets rise and end at the count less one, so the scan has checked that they are consecutive.
+        while (errors.size() < MOST_RECORD_ERRORS && records.next()) {
+            records.readBody(null);
+            if (needsKeys && !records.hasKey()) {
+                errors.add(new Rejection.RecordError(
+                        records.index(),
+                        "Record " + records.index() + " has no key, and the topic of " + partition
+                                + " is compacted: every record needs one"));
             }
-        } finally {
-            cursor.close();
+            long timestamp = records.createTime();
+            max = Math.max(max, timestamp);
+            if (timestamp != RecordBatch.NO_TIMESTAMP && (timestamp < earliest || timestamp > latest)) {
+                timestampAtFault = true;
+                errors.add(new Rejection.RecordError(
+                        records.index(),
+                        "Record " + records.index() + " has timestamp " + timestamp + ", allowed is "
+                                + (earliest == Long.MIN_VALUE ? "anything" : earliest) + " to " + latest));
+            }
         }
         if (errors.isEmpty()) {
+            correctHeader(batch, rules, max);
             return null;
         }
         var named = new StringBuilder();
@@ -125,37 +183,27 @@ public final class BatchValidator {
         }
         return new Rejection(
                 timestampAtFault ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
-                errors.size() + " records of a batch for " + partition + " are refused" + named,
+                (errors.size() < MOST_RECORD_ERRORS ? "" : "At least ") + errors.size() + " records of a batch for "
+                        + partition + " are refused" + named,
                 errors);
     }
 
-    /// Hops from record to record by their lengths.
-    private static void checkRecordsFillBatch(RecordBatch batch) {
-        ByteBuffer buffer = batch.buffer();
-        int at = batch.position() + RecordBatch.RECORDS_OFFSET;
-        int end = batch.position() + batch.sizeInBytes();
-        int count = batch.recordCount();
-        for (int i = 0; i < count; i++) {
-            int value = 0;
-            int shift = 0;
-            byte b;
-            do {
-                if (at >= end || shift > 28) {
-                    throw new MalformedMessageException("record " + i + " has no length");
-                }
-                b = buffer.get(at++);
-                value |= (b & 0x7F) << shift;
-                shift += 7;
-            } while (b < 0);
-            int length = (value >>> 1) ^ -(value & 1);
-            if (length < 0 || length > end - at) {
-                throw new MalformedMessageException(
-                        "record " + i + " says it has " + length + " bytes, " + (end - at) + " are left");
-            }
-            at += length;
-        }
-        if (at != end) {
-            throw new MalformedMessageException((end - at) + " bytes are left after " + count + " records");
+    /// The rejection of a batch that exceeds `max.message.bytes` once it has the topic's codec.
+    public static Rejection tooLargeAfterRecompression(Compression codec, AppendRules rules, Object partition) {
+        return new Rejection(
+                Errors.MESSAGE_TOO_LARGE,
+                "A batch for " + partition + " has more than " + rules.maxMessageBytes() + " bytes once "
+                        + (codec == Compression.NONE ? "decompressed" : "compressed with " + codec.configName())
+                        + ", which exceeds max.message.bytes: raise it or send smaller batches");
+    }
+
+    private static boolean needsKeys(RecordBatch batch, AppendRules rules) {
+        return rules.compact() && !batch.isControl();
+    }
+
+    private static void correctHeader(RecordBatch batch, AppendRules rules, long maxTimestamp) {
+        if (!rules.logAppendTime()) {
+            batch.setMaxTimestampAndType(maxTimestamp, TimestampType.CREATE_TIME);
         }
     }
 }

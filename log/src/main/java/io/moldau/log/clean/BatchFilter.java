@@ -1,23 +1,29 @@
 package io.moldau.log.clean;
 
 import io.moldau.common.time.Durations;
+import io.moldau.log.BatchReader;
 import io.moldau.log.producer.LastBatch;
+import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.BatchPayload;
 import io.moldau.wire.record.Compression;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordCursor;
+import io.moldau.wire.record.RecordScan;
 import io.moldau.wire.record.RewrittenBatch;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What compaction leaves of one batch. Pure, but for the buffers it uses again; not for use by several threads.
+/// What compaction leaves of one batch. Not for use by several threads.
 ///
 /// A record stays if no later one has its key. A tombstone, and the marker of a transaction without records, stays for
 /// `delete.retention.ms` after the first compaction that could have dropped it; that time is written into the batch, in
 /// the place of its base timestamp (KIP-534). Offsets, sequence numbers and leader epochs stay as they are.
+///
+/// A batch whose records cannot be read stays as it is. So do all tombstones behind it: it may hold values that they
+/// delete.
 final class BatchFilter {
 
     /// What becomes of a batch.
@@ -30,8 +36,15 @@ final class BatchFilter {
 
         /// This takes its place.
         record Rewrite(ByteBuffer batch) implements Outcome {}
+
+        /// What [BatchFilter#writeRetained] writes takes its place.
+        record Filter(@Nullable Long deleteHorizon) implements Outcome {}
+
+        /// It stays as it is, since its records cannot be read.
+        record Unreadable(String reason) implements Outcome {}
     }
 
+    private static final int MANY_RECORDS = 1 << 16;
     private static final Outcome DROP = new Outcome.Drop();
     private static final Outcome KEEP = new Outcome.Keep();
 
@@ -40,12 +53,20 @@ final class BatchFilter {
     private final Map<Long, LastBatch> lastBatches;
     private final long deleteRetentionMs;
     private final long nowMs;
-    private final RecordCursor cursor = new RecordCursor();
-    private final BitSet retained = new BitSet();
+    private final BatchReader reader;
+    private final RecordKey keys = new RecordKey();
+    private BitSet retained = new BitSet();
+    private boolean behindUnreadable;
 
     /// @param knownUpTo records at or behind this offset are not in `newest`, and all stay
     BatchFilter(
-            OffsetMap newest, long knownUpTo, Map<Long, LastBatch> lastBatches, long deleteRetentionMs, long nowMs) {
+            OffsetMap newest,
+            long knownUpTo,
+            Map<Long, LastBatch> lastBatches,
+            long deleteRetentionMs,
+            long nowMs,
+            BatchReader reader) {
+        this.reader = reader;
         this.newest = newest;
         this.knownUpTo = knownUpTo;
         this.lastBatches = lastBatches;
@@ -54,41 +75,51 @@ final class BatchFilter {
     }
 
     /// @param aborted whether it holds records of an aborted transaction
-    Outcome records(RecordBatch batch, boolean aborted, boolean lastOfSegment) {
+    Outcome records(RecordBatch batch, BatchPayload payload, boolean aborted, boolean lastOfSegment) {
         if (aborted) {
             return withoutRecords(batch, lastOfSegment);
         }
         int count = 0;
         int read = 0;
         boolean tombstones = false;
-        retained.clear();
-        cursor.open(batch, DecompressionLimits.DEFAULT);
-        while (cursor.next()) {
-            read++;
-            if (stays(batch)) {
-                retained.set(cursor.index());
-                count++;
-                tombstones |= !cursor.hasValue();
+        retained = new BitSet();
+        try (reader) {
+            var records = reader.open(batch, payload, retainedBytes(batch));
+            while (records.next()) {
+                read++;
+                if (stays(batch, records)) {
+                    retained.set(records.index());
+                    count++;
+                    tombstones |= !records.hasValue();
+                }
             }
+        } catch (MalformedMessageException e) {
+            behindUnreadable = true;
+            return new Outcome.Unreadable(String.valueOf(e.getMessage()));
         }
         boolean newHorizon = tombstones && !batch.hasDeleteHorizon();
         if (count == 0) {
             return withoutRecords(batch, lastOfSegment);
         }
-        return count == read && !newHorizon ? KEEP : new Outcome.Rewrite(rebuilt(batch, newHorizon));
+        return count == read && !newHorizon ? KEEP : new Outcome.Filter(horizon(batch, newHorizon));
     }
 
-    private boolean stays(RecordBatch batch) {
-        if (cursor.offset() >= knownUpTo) {
+    /// A bit for each record, in a set that grows by doubling. Nothing for batches of a usual size.
+    private static long retainedBytes(RecordBatch batch) {
+        return batch.recordCount() < MANY_RECORDS ? 0 : 3L * (batch.recordCount() / Byte.SIZE);
+    }
+
+    private boolean stays(RecordBatch batch, RecordScan record) {
+        var key = keys.of(record);
+        if (record.offset() >= knownUpTo) {
             return true;
         }
-        var key = cursor.key();
-        if (key == null || cursor.offset() < newest.get(key)) {
+        if (key == null || record.offset() < newest.get(key)) {
             // Without a key nothing could ever replace it; such records are refused, but the topic may have become
             // compacted after they came.
             return false;
         }
-        return cursor.hasValue() || !horizonIsOver(batch);
+        return record.hasValue() || behindUnreadable || !horizonIsOver(batch);
     }
 
     /// @param ofEmptyTransaction whether it ends a transaction of which no record is left
@@ -103,7 +134,7 @@ final class BatchFilter {
             return KEEP;
         }
         retained.set(0, batch.recordCount());
-        return new Outcome.Rewrite(rebuilt(batch, true));
+        return new Outcome.Filter(horizon(batch, true));
     }
 
     private boolean horizonIsOver(RecordBatch batch) {
@@ -144,16 +175,21 @@ final class BatchFilter {
         return header;
     }
 
-    private ByteBuffer rebuilt(RecordBatch batch, boolean newHorizon) {
+    /// Writes the records that stay of the batch that was judged last, compressed as before.
+    ///
+    /// @return the header that belongs before them, without its checksum
+    ByteBuffer writeRetained(RecordBatch batch, BatchPayload payload, Outcome.Filter filter, OutputStream out) {
         Compression codec = batch.compression();
-        try (var rewritten = new RewrittenBatch(batch, codec, codec.defaultLevel(), horizon(batch, newHorizon))) {
-            cursor.open(batch, DecompressionLimits.DEFAULT);
-            while (cursor.next()) {
-                if (retained.get(cursor.index())) {
-                    rewritten.add(cursor);
+        try (reader) {
+            var records = reader.open(batch, payload, retainedBytes(batch) + codec.compressorBytes());
+            try (var rewritten = new RewrittenBatch(batch, codec, codec.defaultLevel(), filter.deleteHorizon(), out)) {
+                while (records.next()) {
+                    if (retained.get(records.index())) {
+                        rewritten.add(records);
+                    }
                 }
+                return rewritten.header();
             }
-            return rewritten.build();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.log.clean;
 
+import io.moldau.log.BatchReader;
 import io.moldau.log.CleaningView;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
@@ -10,9 +11,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,7 +38,7 @@ public final class Cleaning {
 
         public Workspace(int ioBytes) {
             this.ioBytes = ioBytes;
-            this.scan = new BatchScan(ioBytes / 2);
+            this.scan = BatchScan.streaming(ioBytes / 2);
             this.output = ByteBuffer.allocateDirect(ioBytes / 2);
         }
 
@@ -67,7 +66,9 @@ public final class Cleaning {
     private final CleaningPace pace;
     private final long nowMs;
     private final OffsetMap newest;
-    private final RecordCursor cursor = new RecordCursor();
+    private final BatchReader reader;
+    private final RecordKey key = new RecordKey();
+    private boolean unreadableReported;
 
     private boolean ended;
     private long unpaced;
@@ -89,6 +90,7 @@ public final class Cleaning {
         this.config = log.config();
         this.workspace = workspace;
         this.pace = pace;
+        this.reader = new BatchReader(log.recordMemory().decompression());
         this.nowMs = nowMs;
         this.newest = new OffsetMap(cleaner.mapBytes(), cleaner.mapLoadFactor());
     }
@@ -103,11 +105,11 @@ public final class Cleaning {
         for (var segment : view.segments()) {
             aborted.addAll(segment.transactionIndex().entries());
         }
-        long knownUpTo = noteKeys(firstDirty, upTo, new CleanedTransactions(aborted));
+        long knownUpTo = noteKeys(firstDirty, upTo, aborted, false);
         if (ended) {
             return ENDED;
         }
-        var filter = new BatchFilter(newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs);
+        var filter = new BatchFilter(newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, reader);
         var transactions = new CleanedTransactions(aborted);
         for (var group : groups(knownUpTo)) {
             if (!rewrite(group, filter, transactions)) {
@@ -123,8 +125,9 @@ public final class Cleaning {
     // ---- keys
 
     /// @return up to where the keys are known: `upTo`, or where the memory was full
-    private long noteKeys(long firstDirty, long upTo, CleanedTransactions transactions) throws IOException {
-        var keys = new Keys(firstDirty, upTo, transactions);
+    private long noteKeys(long firstDirty, long upTo, List<TransactionIndex.Entry> aborted, boolean verifyFirst)
+            throws IOException {
+        var keys = new Keys(firstDirty, upTo, new CleanedTransactions(aborted), verifyFirst);
         var segments = view.segments();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < upTo; i++) {
             if (segments.get(i + 1).baseOffset() <= firstDirty) {
@@ -133,6 +136,12 @@ public final class Cleaning {
             var segment = segments.get(i);
             int from = Math.max(0, segment.positionOf(firstDirty, segment.sizeInBytes(), workspace.scratch));
             scan(segment, from, keys);
+            if (keys.tainted) {
+                // Keys of a batch that nobody can read must not replace older records. Reading each batch twice
+                // prevents that, and only logs with such a batch pay for it.
+                newest.clear();
+                return noteKeys(firstDirty, upTo, aborted, true);
+            }
             if (ended || keys.full) {
                 break;
             }
@@ -144,9 +153,12 @@ public final class Cleaning {
         private final long from;
         private final CleanedTransactions transactions;
         private long upTo;
+        private final boolean verifyFirst;
         private boolean full;
+        private boolean tainted;
 
-        Keys(long from, long upTo, CleanedTransactions transactions) {
+        Keys(long from, long upTo, CleanedTransactions transactions, boolean verifyFirst) {
+            this.verifyFirst = verifyFirst;
             this.from = from;
             this.upTo = upTo;
             this.transactions = transactions;
@@ -163,19 +175,29 @@ public final class Cleaning {
             } else if (!transactions.isAborted(batch)) {
                 note(batch);
             }
-            return !full;
+            return !full && !tainted;
         }
 
         private void note(RecordBatch batch) {
-            cursor.open(batch, DecompressionLimits.DEFAULT);
-            while (cursor.next()) {
-                var key = cursor.key();
-                if (key != null && cursor.offset() >= from && !newest.put(key, cursor.offset())) {
-                    full = true;
-                    upTo = cursor.offset();
-                    cursor.close();
-                    return;
+            boolean noted = false;
+            try (reader) {
+                if (verifyFirst) {
+                    reader.verify(batch, workspace.scan.payload());
                 }
+                var records = reader.open(batch, workspace.scan.payload());
+                while (records.next()) {
+                    var bytes = key.of(records);
+                    if (bytes != null && !full && records.offset() >= from) {
+                        noted = true;
+                        if (!newest.put(bytes, records.offset())) {
+                            full = true;
+                            upTo = records.offset();
+                        }
+                    }
+                }
+            } catch (MalformedMessageException e) {
+                // The filter finds the same, and reports it.
+                tainted = noted && !verifyFirst;
             }
         }
     }
@@ -248,12 +270,16 @@ public final class Cleaning {
         private final LogSegment target;
         private final BatchFilter filter;
         private final CleanedTransactions transactions;
-        private final ByteBuffer output = workspace.output.clear();
+        private final CleanedOutput output;
         private int lastBatchEnds;
         private boolean changed;
 
         Writer(LogSegment target, BatchFilter filter, CleanedTransactions transactions) {
             this.target = target;
+            this.output = new CleanedOutput(target, workspace.output, config.indexIntervalBytes(), size -> {
+                bytesWritten += size;
+                unpaced += size;
+            });
             this.filter = filter;
             this.transactions = transactions;
         }
@@ -264,57 +290,37 @@ public final class Cleaning {
             bytesRead += size;
             // Something has to say where the segment ends: recovery takes a gap for a loss.
             boolean last = position + size == lastBatchEnds;
+            var payload = workspace.scan.payload();
             BatchFilter.Outcome outcome;
             if (batch.isControl()) {
                 boolean empty = transactions.endsEmptyTransaction(batch, ControlBatches.marker(batch));
                 outcome = filter.marker(batch, empty, last);
             } else {
-                outcome = filter.records(batch, transactions.isAborted(batch), last);
+                outcome = filter.records(batch, payload, transactions.isAborted(batch), last);
             }
             switch (outcome) {
                 case BatchFilter.Outcome.Drop ignored -> changed = true;
-                case BatchFilter.Outcome.Keep ignored -> write(batch);
-                case BatchFilter.Outcome.Rewrite(ByteBuffer rewritten) -> {
+                case BatchFilter.Outcome.Keep ignored -> output.append(batch, payload);
+                case BatchFilter.Outcome.Unreadable(String reason) -> {
+                    reportUnreadable(batch, reason);
+                    output.append(batch, payload);
+                }
+                case BatchFilter.Outcome.Rewrite(ByteBuffer bytes) -> {
                     changed = true;
-                    write(RecordBatch.at(rewritten));
+                    var rewritten = RecordBatch.at(bytes);
+                    output.append(rewritten, rewritten.payload());
+                }
+                case BatchFilter.Outcome.Filter retained -> {
+                    changed = true;
+                    output.beginBatch(size);
+                    output.endBatch(filter.writeRetained(batch, payload, retained, output));
                 }
             }
             return goOn(size);
         }
 
-        private void write(RecordBatch batch) throws IOException {
-            int size = batch.sizeInBytes();
-            if (size > output.remaining()) {
-                flush();
-            }
-            long position = (long) target.sizeInBytes() + output.position();
-            if (position + size > Integer.MAX_VALUE) {
-                throw new IOException("The compacted form of '" + target.path() + "' would exceed 2 GiB");
-            }
-            target.index(batch, (int) position, config.indexIntervalBytes());
-            if (size > output.remaining()) {
-                append(batch.slice());
-            } else {
-                output.put(output.position(), batch.buffer(), batch.position(), size);
-                output.position(output.position() + size);
-            }
-        }
-
-        private void flush() throws IOException {
-            append(output.flip());
-            output.clear();
-        }
-
-        private void append(ByteBuffer batches) throws IOException {
-            int size = batches.remaining();
-            target.write(batches);
-            target.publish(target.sizeInBytes() + size);
-            bytesWritten += size;
-            unpaced += size;
-        }
-
         void finish(List<TransactionIndex.Entry> abortedTransactions) throws IOException {
-            flush();
+            output.flush();
             for (var entry : abortedTransactions) {
                 target.addAborted(
                         new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
@@ -322,6 +328,19 @@ public final class Cleaning {
             }
             target.becomeInactive();
             target.force();
+        }
+    }
+
+    private void reportUnreadable(RecordBatch batch, String reason) {
+        if (!unreadableReported) {
+            unreadableReported = true;
+            LOG.warn(
+                    "Compaction keeps a batch that it cannot read, and all tombstones behind it, until the batch is"
+                            + " deleted partition={} offsets={}-{} reason={}",
+                    log.topicPartition(),
+                    batch.baseOffset(),
+                    batch.lastOffset(),
+                    reason);
         }
     }
 

@@ -38,7 +38,7 @@ public final class OffsetMap {
         this.slots = resize(Math.min(FIRST_SLOTS, maxSlots));
     }
 
-    private static MessageDigest sha256() {
+    static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

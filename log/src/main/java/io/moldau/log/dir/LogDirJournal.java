@@ -70,6 +70,7 @@ final class LogDirJournal {
     private @Nullable LogFile journal;
     private long journalSize;
     private long notes;
+    private boolean abandoned;
     // Written by whoever forces; notes up to this one are durable.
     private volatile long forcedNotes;
 
@@ -377,15 +378,21 @@ final class LogDirJournal {
             @Nullable LogFile old;
             synchronized (this) {
                 newGeneration = generation + 1;
-                var path = journalPath(newGeneration);
-                var one = frame(HEADER, out -> writeHeader(out, newGeneration, NOT_CLEAN));
-                var header =
-                        ByteBuffer.allocate(2 * one.length).put(one).put(one).array();
-                var file = storage.open(path, LogStorage.Access.CREATE);
-                file.truncate(0);
-                file.write(ByteBuffer.wrap(header), 0);
-                file.force();
-                storage.syncDirectory(logDir);
+            }
+            var one = frame(HEADER, out -> writeHeader(out, newGeneration, NOT_CLEAN));
+            var header = ByteBuffer.allocate(2 * one.length).put(one).put(one).array();
+            // Not under the journal's own lock, which appends take. Notes go to the old file meanwhile, and a start
+            // reads both.
+            var file = storage.open(journalPath(newGeneration), LogStorage.Access.CREATE);
+            file.truncate(0);
+            file.write(ByteBuffer.wrap(header), 0);
+            file.force();
+            storage.syncDirectory(logDir);
+            synchronized (this) {
+                if (abandoned) {
+                    file.close();
+                    throw new IOException("The journal of '" + logDir + "' is closed");
+                }
                 old = journal;
                 journal = file;
                 journalSize = header.length;
@@ -414,6 +421,7 @@ final class LogDirJournal {
     }
 
     synchronized void abandon() throws IOException {
+        abandoned = true;
         var open = journal;
         if (open != null) {
             journal = null;

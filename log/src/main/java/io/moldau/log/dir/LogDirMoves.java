@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -166,7 +167,14 @@ public final class LogDirMoves {
 
     /// Puts the copy in the log's place, if it is ready: see [FutureLog#swap].
     public boolean finish(FutureLog copy) {
-        var vacated = copy.swap();
+        return finish(copy, copy::swap);
+    }
+
+    /// [#finish(FutureLog)] for a caller that has to pause the log's writers first.
+    ///
+    /// @param swap calls [FutureLog#swap], or returns null
+    public boolean finish(FutureLog copy, Supplier<PartitionLog.@Nullable Vacated> swap) {
+        var vacated = swap.get();
         if (vacated == null) {
             return false;
         }

@@ -12,6 +12,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogEnvironment;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.RecordMemory;
 import io.moldau.log.WatchList;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.space.DirectorySpace;
@@ -158,7 +159,8 @@ public final class LogDirs implements AutoCloseable {
                 new ProducerMemory(
                         config.memory().share(MemoryUse.PRODUCER_STATES),
                         config.producerMinIdleMs(),
-                        time.milliseconds()));
+                        time.milliseconds()),
+                RecordMemory.of(config.memory()));
         var dirs = new LogDirs(environment, config);
         IOException failure = null;
         for (var path : directories) {
@@ -182,6 +184,11 @@ public final class LogDirs implements AutoCloseable {
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery();
         return dirs;
+    }
+
+    /// The node's memory for reading records.
+    public RecordMemory recordMemory() {
+        return environment.recordMemory();
     }
 
     private void resumeMoves() {

@@ -1,6 +1,7 @@
 package io.moldau.log.recovery;
 
 import io.moldau.log.producer.EndTransactionMarker;
+import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
@@ -16,6 +17,10 @@ public final class ControlBatches {
     public static @Nullable EndTransactionMarker marker(RecordBatch batch) {
         if (!batch.isControl() || !batch.hasProducerId()) {
             return null;
+        }
+        if (batch.sizeInBytes() > batch.buffer().limit() - batch.position()) {
+            // A scan has only the header of a batch of many kilobytes, and no marker is that large.
+            throw new MalformedMessageException("A control batch has " + batch.sizeInBytes() + " bytes");
         }
         try (var cursor = new RecordCursor().open(batch, DecompressionLimits.DEFAULT)) {
             if (cursor.next() && ControlRecord.parse(cursor.record()) instanceof ControlRecord.EndTransaction end) {

@@ -42,7 +42,7 @@ public final class LogLoader {
     private final long producerIdExpirationMs;
     private final long nowMs;
 
-    private final BatchScan scan = new BatchScan();
+    private final BatchScan scan = BatchScan.streaming();
     private final ByteBuffer scratch = ByteBuffer.allocate(8 << 10);
     private final List<LogSegment> segments = new ArrayList<>();
     private final TreeSet<Long> snapshots = new TreeSet<>();

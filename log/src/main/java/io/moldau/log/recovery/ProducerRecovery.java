@@ -32,7 +32,7 @@ public final class ProducerRecovery {
     private final NavigableSet<Long> snapshots;
     private final ProducerMemory memory;
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(4096);
-    private final BatchScan scan = new BatchScan();
+    private final BatchScan scan = BatchScan.streaming();
 
     /// @param snapshots the offsets of the snapshot files there are; those that get deleted are removed from it
     public ProducerRecovery(

@@ -114,8 +114,12 @@ public final class Mending {
             if (damage == null) {
                 return Outcome.MENDED;
             }
-            if (!fetch(damage, segment.sizeInBytes(), mended)) {
-                return Outcome.NOT_TO_BE_HAD;
+            try {
+                if (!fetch(damage, segment.sizeInBytes(), mended)) {
+                    return Outcome.NOT_TO_BE_HAD;
+                }
+            } finally {
+                source.release();
             }
             check.skip();
             copyFrom = check.nextPosition();

@@ -17,4 +17,7 @@ public interface SoundRecords {
     /// @return null if no copy can be asked, or none reaches that far
     @Nullable
     ByteBuffer fetch(PartitionLog log, long offset, long upTo);
+
+    /// The bytes of the last fetch are no longer needed.
+    default void release() {}
 }

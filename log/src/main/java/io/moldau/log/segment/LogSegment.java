@@ -7,6 +7,7 @@ import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// readable as long as somebody [#retain]s it, also after retention has deleted the segment.
 public final class LogSegment {
 
+    private static final int LARGEST_HEAP_WRITE = 1 << 20;
     private static final int LOOKUP_CHUNK = 4096;
     // For an index that is built again long after the setting it was made with.
     private static final int DEFAULT_INTERVAL = 4096;
@@ -239,7 +241,7 @@ public final class LogSegment {
     public void write(ByteBuffer batches) throws IOException {
         file.admitWrite();
         try {
-            file.write(batches, size);
+            writeInPieces(batches);
         } catch (IOException e) {
             if (DiskException.isFull(e)) {
                 // What fitted is of no use, and others can use the room.
@@ -247,6 +249,17 @@ public final class LogSegment {
             }
             throw e;
         }
+    }
+
+    /// The JDK writes a heap buffer through a native one of the same size, which the thread then keeps.
+    private void writeInPieces(ByteBuffer batches) throws IOException {
+        long position = size;
+        while (!batches.isDirect() && batches.remaining() > LARGEST_HEAP_WRITE) {
+            file.write(batches.slice(batches.position(), LARGEST_HEAP_WRITE), position);
+            batches.position(batches.position() + LARGEST_HEAP_WRITE);
+            position += LARGEST_HEAP_WRITE;
+        }
+        file.write(batches, position);
     }
 
     /// Forgets batches that were written and entered but never published.
@@ -540,9 +553,13 @@ public final class LogSegment {
     }
 
     private boolean isCrcValid(BatchHeader header) throws IOException {
-        var batch = ByteBuffer.allocate(header.sizeInBytes());
-        return file.read(batch, header.position()) == batch.capacity()
-                && RecordBatch.at(batch.flip()).isCrcValid();
+        try {
+            var payload = new FilePayload(file::read, header.position(), header.sizeInBytes());
+            var batch = FilePayload.header(file::read, header.position());
+            return batch.crc() == batch.computeCrc(payload);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other

@@ -133,6 +133,18 @@ class LogDirMovesTest {
     }
 
     @Test
+    void aBatchLargerThanTheBufferMovesInPieces() throws Exception {
+        var machine = new Machine(1);
+        String large = "large ".repeat(20_000);
+        machine.append("before");
+        machine.append(large);
+        machine.append("after");
+        machine.finish(machine.begin(SECOND));
+        assertThat(machine.log().logDir()).isEqualTo(SECOND);
+        assertThat(values(machine.log())).containsExactly("before", large, "after");
+    }
+
+    @Test
     void aLogThatIsWrittenToMoves() throws Exception {
         var machine = new Machine(1);
         machine.config = LogConfig.DEFAULTS.toBuilder().segmentBytes(2_000).build();
