@@ -297,6 +297,7 @@ final class BrokerRole {
     private RequestRouter routes() {
         RequestRouter.Builder routes =
                 RequestRouter.builder().metrics(services.meters().requests());
+        var threads = new NodeThreads(base.closings());
         DataApis.Services data = new DataApis.Services(
                 replicas.partitions(),
                 fetchSessions,
@@ -305,7 +306,9 @@ final class BrokerRole {
                 services.time(),
                 config.get(ReplicationKeys.FETCH_MAX_BYTES),
                 replicas.readReplicas(),
-                coordinators.verification());
+                coordinators.verification(),
+                threads.pool("decompression", Math.max(2, Runtime.getRuntime().availableProcessors() / 2)),
+                threads.pool("delete-records", config.get(NetworkKeys.BACKGROUND_THREADS)));
         DataApis.register(routes, data);
         shareDelivery.register(routes, data);
         coordinators.register(routes);

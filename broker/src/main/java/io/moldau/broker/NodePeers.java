@@ -54,7 +54,10 @@ final class NodePeers {
                 ConfigResource.Type.BROKER, cache.image().configs().overrides(ConfigResource.broker(config.nodeId())));
         this.controllers =
                 peers(tls.of(config.controllerListener()), config.logins().atControllers());
-        this.brokers = peers(tls.ofBrokers(config), config.logins().atBrokers());
+        this.brokers = peers(
+                tls.ofBrokers(config),
+                config.logins().atBrokers(),
+                PeerLimits.ofBrokers(services.memory().directBytes()));
     }
 
     /// By the controllers' listeners.
@@ -77,7 +80,11 @@ final class NodePeers {
     }
 
     private PeerClients peers(@Nullable PeerTls security, @Nullable PeerCredentials login) {
-        return new NettyPeers(loops, background, "moldau-" + config.nodeId(), PeerLimits.DEFAULTS, security)
+        return peers(security, login, PeerLimits.DEFAULTS);
+    }
+
+    private PeerClients peers(@Nullable PeerTls security, @Nullable PeerCredentials login, PeerLimits limits) {
+        return new NettyPeers(loops, background, "moldau-" + config.nodeId(), limits, security)
                 .loggingInBy(
                         switch (login) {
                             case null -> null;

@@ -24,11 +24,15 @@ final class NodeThreads {
     /// Threads that may wait for the disk. They end when there is nothing to do; what waits for them is bounded by the
     /// requests that may be in progress.
     ThreadPoolExecutor background(NodeConfig config) {
-        int threads = config.get(NetworkKeys.BACKGROUND_THREADS);
+        return pool("background", config.get(NetworkKeys.BACKGROUND_THREADS));
+    }
+
+    /// As [#background], for one kind of slow work that must not occupy those threads.
+    ThreadPoolExecutor pool(String name, int threads) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), thread("moldau-background"));
+                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), thread("moldau-" + name));
         executor.allowCoreThreadTimeOut(true);
-        closings.add("background threads", () -> shutDown(executor));
+        closings.add(name + " threads", () -> shutDown(executor));
         return executor;
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.request.AccessEvents;
 import io.moldau.broker.request.AccessEvents.Attempt;
 import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.ColdReadCredit;
+import io.moldau.broker.request.ProducerSession;
 import io.moldau.broker.request.Rights;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.acl.AclOperation;
@@ -25,6 +26,8 @@ final class ConnectionClient {
 
     /// On the event loop only.
     private ClientSoftware software = ClientSoftware.UNKNOWN;
+
+    private @Nullable ProducerSession producerSession;
 
     private volatile @Nullable Known known;
 
@@ -63,6 +66,14 @@ final class ConnectionClient {
 
     ColdReadCredit coldReads() {
         return coldReads;
+    }
+
+    /// On the event loop only.
+    ProducerSession producerSession() {
+        if (producerSession == null) {
+            producerSession = new ProducerSession();
+        }
+        return producerSession;
     }
 
     LoginState login() {

@@ -117,10 +117,10 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// The beginning of a frame goes to a buffer that the next reads fill. A long one grows as its bytes come: a length
-    /// alone claims no memory.
+    /// The beginning of a frame goes to a buffer that the next reads fill. A long one gets its full size once
+    /// that is full: a length alone claims little memory, and doubling would need up to twice the frame.
     private void receiveRest(ChannelHandlerContext ctx, ByteBuf beginning, int needed) {
-        int capacity = Math.min(needed, Math.max(EAGER_FRAME_BYTES, 2 * beginning.readableBytes()));
+        int capacity = beginning.readableBytes() >= EAGER_FRAME_BYTES ? needed : Math.min(needed, EAGER_FRAME_BYTES);
         ByteBuf frame = ctx.alloc().directBuffer(capacity, capacity);
         frame.writeBytes(beginning);
         unfinished = frame;

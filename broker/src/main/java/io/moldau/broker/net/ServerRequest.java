@@ -4,6 +4,7 @@ import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.quota.ClientAllowances;
 import io.moldau.broker.request.ClientSoftware;
 import io.moldau.broker.request.ColdReadCredit;
+import io.moldau.broker.request.ProducerSession;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.Rights;
 import io.moldau.broker.sasl.LoginState;
@@ -282,6 +283,17 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
         if (frameBytes > 0) {
             connection.memory().release((int) FRAME_BYTES.getAndSet(this, 0));
         }
+    }
+
+    @Override
+    public Runnable retainFrame() {
+        int reserved = (int) FRAME_BYTES.getAndSet(this, 0);
+        return () -> connection.memory().release(reserved);
+    }
+
+    @Override
+    public ProducerSession producerSession() {
+        return connection.client().producerSession();
     }
 
     /// Size of the frame.

@@ -19,6 +19,20 @@ public record AppendTerms(
     /// A client's batch with acks=all.
     public static final AppendTerms CLIENT_ALL = new AppendTerms(AppendOrigin.CLIENT, ANY_EPOCH, true);
 
+    private static final AppendTerms VALIDATED_LEADER =
+            new AppendTerms(AppendOrigin.VALIDATED_CLIENT, ANY_EPOCH, false);
+    private static final AppendTerms VALIDATED_ALL = new AppendTerms(AppendOrigin.VALIDATED_CLIENT, ANY_EPOCH, true);
+
+    /// A client's batch.
+    ///
+    /// @param validated whether it has passed all that [AppendOrigin#VALIDATED_CLIENT] stands for
+    public static AppendTerms ofClient(boolean allInSync, boolean validated) {
+        if (validated) {
+            return allInSync ? VALIDATED_ALL : VALIDATED_LEADER;
+        }
+        return allInSync ? CLIENT_ALL : CLIENT_LEADER;
+    }
+
     public AppendTerms(AppendOrigin origin, int expectedLeaderEpoch, boolean allInSync) {
         this(origin, expectedLeaderEpoch, allInSync, TransactionTerms.NONE);
     }

@@ -12,6 +12,7 @@ final class Leadership {
 
     final WatermarkWaits highWaits = new WatermarkWaits();
     final WatermarkWaits lowWaits = new WatermarkWaits();
+    final WatermarkWaits flushWaits = new WatermarkWaits();
 
     private final int firstEpoch;
     private volatile long finalHighWatermark = ONGOING;

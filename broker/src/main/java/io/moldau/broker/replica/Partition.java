@@ -14,6 +14,7 @@ import io.moldau.log.LogSlice;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
+import io.moldau.log.append.Rejection;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.space.SpaceLevel;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,9 @@ public final class Partition {
     /// So many of the latest bytes are taken to be in the operating system's page cache.
     private static final int HOT_MARK_BYTES = 8 * 1024 * 1024;
 
+    /// Long enough to find the gap between two appends of a busy partition.
+    private static final int TRIES_TO_PAUSE = 100_000;
+
     private final TopicIdPartition id;
     private final PartitionLog log;
     private final Services services;
@@ -121,6 +126,9 @@ public final class Partition {
     /// Where the log ended when this process found it.
     private final long endAtStart;
 
+    /// Written inside the mailbox: the end of the last append that made an fsync due by `flush.messages`.
+    private volatile long flushDueUpTo;
+
     private volatile boolean retired;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
@@ -132,7 +140,8 @@ public final class Partition {
         this.traffic = services.metrics().topic(id.topic());
         this.mailbox = new Mailbox(services.faults());
         this.tail = services.tails().newTail();
-        this.commits = new GroupCommit(() -> services.replication().flushers().apply(log.logDir()), this::force);
+        this.commits = new GroupCommit(this::diskThreads, this::force);
+        log.deferFlushes();
         LogView view = log.view();
         this.endAtStart = view.logEndOffset();
         this.highWatermark = Math.clamp(log.highWatermark(), view.logStartOffset(), view.logEndOffset());
@@ -150,6 +159,11 @@ public final class Partition {
 
     public PartitionLog log() {
         return log;
+    }
+
+    /// Threads that may wait for an fsync in this partition's log directory. A slow disk holds up only its own.
+    public Executor diskThreads() {
+        return services.replication().flushers().apply(log.logDir());
     }
 
     public TopicSettings settings() {
@@ -213,6 +227,7 @@ public final class Partition {
                 return;
             }
             settings = topicSettings;
+            flushIfDue();
             long now = services.time().nanoseconds();
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
                     && epoch == registration.leaderEpoch()) {
@@ -329,6 +344,57 @@ public final class Partition {
                 records.release();
             }
         });
+    }
+
+    /// Takes note of a client's records that were refused before they reached the log.
+    ///
+    /// @return the outcome for the client
+    public AppendOutcome refuse(BufferRecords records, Rejection rejection) {
+        traffic.produceFailed();
+        AppendOutcome.Rejected refused = isLeader()
+                ? AppendOutcome.Rejected.of(rejection)
+                : new AppendOutcome.Rejected(
+                        Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead " + topicPartition(), List.of());
+        long producerId = producerId(records.buffer());
+        if (producerId != RecordBatch.NO_PRODUCER_ID
+                && (refused.error() == Errors.NOT_LEADER_OR_FOLLOWER || refused.error() == Errors.REQUEST_TIMED_OUT)) {
+            producerRefused(producerId, refused.error());
+        }
+        return refused;
+    }
+
+    /// Runs a short step that takes the log's lock, and passes its result on. Whoever holds that lock over an fsync
+    /// is inside the mailbox, so the step is left to that thread and the caller does not wait.
+    public <T> void withoutWaiting(Supplier<T> step, Consumer<T> then) {
+        if (!mailbox.tryEnter()) {
+            mailbox.submit(() -> then.accept(step.get()));
+            return;
+        }
+        T result;
+        try {
+            result = step.get();
+        } finally {
+            mailbox.exit();
+        }
+        then.accept(result);
+    }
+
+    /// Runs a step that holds the log's lock over an fsync, on this thread and inside the mailbox: appends queue up
+    /// meanwhile, and no event loop waits for the lock.
+    ///
+    /// @return null if the mailbox was never free; nothing has been done then
+    <T> @Nullable T whilePaused(Supplier<@Nullable T> step) {
+        for (int tries = 0; tries < TRIES_TO_PAUSE; tries++) {
+            if (mailbox.tryEnter()) {
+                try {
+                    return step.get();
+                } finally {
+                    mailbox.exit();
+                }
+            }
+            Thread.onSpinWait();
+        }
+        return null;
     }
 
     /// An append that waited for something, with its turn.
@@ -494,6 +560,9 @@ public final class Partition {
             tailMarks.appended(appended.baseOffset(), stored.remaining());
             hotMarks.appended(appended.baseOffset(), stored.remaining());
             tail.appended(stored, appended.baseOffset());
+            if (flushIfDue()) {
+                state.onDurable(durableEnd());
+            }
             raise(state.onLocalAppend(
                     appended.lastOffset() + 1,
                     state.hasFollowers() ? services.time().nanoseconds() : 0));
@@ -510,7 +579,29 @@ public final class Partition {
 
     /// Up to where this replica counts.
     private long durableEnd() {
-        return mustForce() ? log.flushedUpTo() : LeaderState.NEED_NOT_BE_FORCED;
+        return mustForce() || awaitsFlush(Long.MAX_VALUE) ? log.flushedUpTo() : LeaderState.NEED_NOT_BE_FORCED;
+    }
+
+    /// Inside the mailbox: requests an fsync if `flush.messages` records have been appended since the last one.
+    /// Until it is done, this replica neither acknowledges them nor counts them for the high watermark.
+    private boolean flushIfDue() {
+        long interval = log.config().flushMessages();
+        if (interval == Long.MAX_VALUE) {
+            return false;
+        }
+        long end = log.view().logEndOffset();
+        if (end - Math.max(flushDueUpTo, log.flushedUpTo()) < interval) {
+            return false;
+        }
+        flushDueUpTo = end;
+        commits.request();
+        return true;
+    }
+
+    /// Whether `flush.messages` has made an fsync of records below the offset due, and it is not done yet.
+    public boolean awaitsFlush(long endOffset) {
+        long due = flushDueUpTo;
+        return due > 0 && log.flushedUpTo() < Math.min(due, endOffset);
     }
 
     private void forceIfWanted() {
@@ -544,6 +635,11 @@ public final class Partition {
     private void forced(boolean done, @Nullable ApiException refusal) {
         if (done && role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
             raise(state.onDurable(durableEnd()), true);
+            completeFlushWaits(leadership);
+        }
+        if (done && awaitsFlush(Long.MAX_VALUE)) {
+            // A move to another directory voids the fsync that was under way.
+            commits.request();
         }
         for (int left = unforced.size(); left > 0; left--) {
             UnforcedStep step = unforced.removeFirst();
@@ -560,15 +656,18 @@ public final class Partition {
     /// Inside the mailbox: tells what became of a step, but of records that have to be durable only when
     /// they are. The leader takes a fetch from behind them for a word about them.
     private void tell(FollowerTerm term, FollowerOutcome outcome, FollowerCallback callback) {
-        if (outcome instanceof FollowerOutcome.Position position
-                && mustForce()
-                && log.flushedUpTo() < position.logEndOffset()) {
+        if (outcome instanceof FollowerOutcome.Position position && mustFlushFirst(position.logEndOffset())) {
             unforced.addLast(new UnforcedStep(term, position, callback));
             callback.forcing();
             commits.request();
         } else {
             callback.done(outcome);
         }
+    }
+
+    private boolean mustFlushFirst(long endOffset) {
+        flushIfDue();
+        return mustForce() ? log.flushedUpTo() < endOffset : awaitsFlush(endOffset);
     }
 
     private boolean follows(FollowerTerm term) {
@@ -819,7 +918,7 @@ public final class Partition {
             services.replication().followerThrottle().record(records.sizeInBytes());
         }
         records.retain();
-        mailbox.submit(() -> {
+        Runnable step = () -> {
             FollowerOutcome outcome;
             int size = records.sizeInBytes();
             try {
@@ -835,7 +934,22 @@ public final class Partition {
                 records.release();
             }
             tell(term, outcome, callback);
-        });
+        };
+        if (beginsBeforeEmptyLog(records, fetchOffset)) {
+            callback.forcing();
+            diskThreads().execute(() -> runHere(step));
+        } else {
+            mailbox.submit(step);
+        }
+    }
+
+    /// The log then replaces its segment, which takes fsyncs.
+    private boolean beginsBeforeEmptyLog(BufferRecords records, long fetchOffset) {
+        if (records.sizeInBytes() < RecordBatch.HEADER_SIZE || log.view().logStartOffset() != fetchOffset) {
+            return false;
+        }
+        ByteBuffer batches = records.buffer();
+        return batches.getLong(batches.position() + RecordBatch.BASE_OFFSET_OFFSET) < fetchOffset;
     }
 
     /// Whether this replica has had every record that was committed when it last heard from its leader.
@@ -959,6 +1073,7 @@ public final class Partition {
     /// Inside the mailbox.
     private void afterCut() {
         highWatermark = log.highWatermark();
+        flushDueUpTo = Math.min(flushDueUpTo, log.view().logEndOffset());
         tail.clear();
         changed(0);
     }
@@ -966,9 +1081,12 @@ public final class Partition {
     /// On a thread that may wait for the disk, and on no other: whoever is inside the mailbox may
     /// be an event loop, so the step is not left to it.
     private void stepThatWaits(FollowerTerm term, FollowerCallback callback, Runnable what) {
-        if (!mailbox.trySubmit(() -> tell(term, carryOut(term, what), callback))) {
-            mailbox.submit(
-                    () -> services.replication().background().execute(() -> stepThatWaits(term, callback, what)));
+        runHere(() -> tell(term, carryOut(term, what), callback));
+    }
+
+    private void runHere(Runnable step) {
+        if (!mailbox.trySubmit(step)) {
+            mailbox.submit(() -> diskThreads().execute(() -> runHere(step)));
         }
     }
 
@@ -1224,6 +1342,24 @@ public final class Partition {
         return waiting(of, of.lowWaits.add(offset, listener));
     }
 
+    /// Calls the listener when the fsync is done that [#awaitsFlush] reports, or this node has stopped leading
+    /// since that epoch.
+    public WatermarkWait whenFlushed(int leaderEpoch, long endOffset, WatermarkWait.Listener listener) {
+        Leadership of = leadershipIn(leaderEpoch);
+        WatermarkWait wait = of.flushWaits.add(Math.min(flushDueUpTo, endOffset), listener);
+        completeFlushWaits(of);
+        return waiting(of, wait);
+    }
+
+    private void completeFlushWaits(Leadership of) {
+        if (!of.flushWaits.isEmpty()) {
+            long flushed = log.flushedUpTo();
+            if (!of.hasEnded()) {
+                of.flushWaits.end(flushed, Errors.NONE);
+            }
+        }
+    }
+
     private Leadership leadershipIn(int leaderEpoch) {
         Leadership current = leadership;
         return current.includes(leaderEpoch) ? current : Leadership.unknown();
@@ -1264,6 +1400,7 @@ public final class Partition {
         completeWaits(of);
         of.highWaits.end(Long.MAX_VALUE, reason);
         of.lowWaits.end(Long.MAX_VALUE, reason);
+        of.flushWaits.end(Long.MAX_VALUE, reason);
     }
 
     @Override

@@ -107,6 +107,11 @@ public final class PartitionRegistry implements AutoCloseable {
         logs.onOffline(this::directoryFailed);
     }
 
+    /// The node's clock.
+    public Time time() {
+        return services.time();
+    }
+
     public int localId() {
         return localId;
     }

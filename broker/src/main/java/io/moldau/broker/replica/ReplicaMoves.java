@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -242,12 +243,18 @@ public final class ReplicaMoves {
         copy.prepare();
         // What has come while that waited for the disk.
         step(copy, buffer);
-        if (!logs.moves().finish(copy)) {
+        if (!logs.moves().finish(copy, () -> swap(partition, copy))) {
             return SOON_NANOS;
         }
         completed.increment();
         LOG.info("Moved a replica partition={} to={}", partition, copy.logDir());
         return ENDED;
+    }
+
+    private PartitionLog.@Nullable Vacated swap(TopicPartition partition, FutureLog copy) {
+        return partitions.get(partition) instanceof HostedPartition.Online(Partition it)
+                ? it.whilePaused(copy::swap)
+                : copy.swap();
     }
 
     private int step(FutureLog copy, ByteBuffer buffer) {

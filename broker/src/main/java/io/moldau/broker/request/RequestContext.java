@@ -71,6 +71,19 @@ public interface RequestContext {
     /// other requests. From any thread.
     default void releaseFrame() {}
 
+    /// Keeps the request's memory reserved even if the connection closes, for records that are used after that.
+    ///
+    /// @return releases it, in place of [#releaseFrame]; to be run once, on any thread
+    default Runnable retainFrame() {
+        return () -> {};
+    }
+
+    /// What produce requests remember of the connection; nothing where there is no network. To be called on
+    /// [#executor] only.
+    default ProducerSession producerSession() {
+        return new ProducerSession();
+    }
+
     /// Sends the answer. Records inside it belong to the context from here on: it releases them once they are sent,
     /// or at once if the connection is gone.
     void respond(Message response);

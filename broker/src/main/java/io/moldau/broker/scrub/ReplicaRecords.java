@@ -44,6 +44,9 @@ public final class ReplicaRecords implements SoundRecords {
     private final Supplier<MetadataImage> image;
     private final long timeoutMs;
 
+    /// A large batch is lent from the response's buffer, since the heap may be smaller than it is.
+    private @Nullable BufferRecords lent;
+
     /// @param listener name of the inter-broker listener
     /// @param timeoutMs how long one broker may take to answer
     public ReplicaRecords(
@@ -57,6 +60,7 @@ public final class ReplicaRecords implements SoundRecords {
 
     @Override
     public @Nullable ByteBuffer fetch(PartitionLog log, long offset, long upTo) {
+        release();
         MetadataImage now = image.get();
         TopicImage topic = now.topics().topic(log.topicPartition().topic());
         PartitionRegistration partition =
@@ -84,6 +88,14 @@ public final class ReplicaRecords implements SoundRecords {
                     offset);
         }
         return null;
+    }
+
+    @Override
+    public void release() {
+        if (lent != null) {
+            lent.release();
+            lent = null;
+        }
     }
 
     private @Nullable ByteBuffer fetch(PartitionLog log, Endpoint endpoint, long offset, long upTo) {
@@ -116,8 +128,8 @@ public final class ReplicaRecords implements SoundRecords {
         }
     }
 
-    /// Copies whole batches that fit between the two offsets; null if the answer says nothing of what is there.
-    private static @Nullable ByteBuffer batches(FetchResponseData response, long offset, long upTo) {
+    /// The whole batches that fit between the two offsets; null if the answer says nothing of what is there.
+    private @Nullable ByteBuffer batches(FetchResponseData response, long offset, long upTo) {
         if (response.responses().isEmpty()
                 || response.responses().getFirst().partitions().isEmpty()) {
             return null;
@@ -148,6 +160,10 @@ public final class ReplicaRecords implements SoundRecords {
         }
         if (end == from && batches.nextPosition() == from) {
             return null;
+        }
+        if (end - from > MOST_BYTES) {
+            lent = records.retain();
+            return bytes.slice(from, end - from);
         }
         return ByteBuffer.allocate(end - from)
                 .put(bytes.slice(from, end - from))

@@ -4,8 +4,8 @@ import io.moldau.broker.peer.BrokerRequests;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
-import io.moldau.broker.replica.RecordParts;
 import io.moldau.common.ApiError;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
@@ -16,19 +16,10 @@ import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
 import io.moldau.wire.message.ProduceResponseData;
-import io.moldau.wire.protocol.BufferRecords;
-import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.protocol.RecordBytes;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.Record;
-import io.moldau.wire.record.RecordBatches;
-import io.moldau.wire.record.RecordCursor;
-import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -167,7 +158,7 @@ public final class DeadLetterTopic implements DeadLetters {
                 return;
             }
             Originals originals = services.settings().copiesRecords(groupId)
-                    ? originals(left.getFirst().first(), left.getLast().last())
+                    ? originals(topic, left.getFirst().first(), left.getLast().last())
                     : new Originals(Map.of(), Long.MAX_VALUE);
             DeadLetterBatch batch = DeadLetterBatch.of(
                     new DeadLetterBatch.Origin(
@@ -240,86 +231,27 @@ public final class DeadLetterTopic implements DeadLetters {
         }
 
         /// As far as one read gives them. One that is not in the log any more gets its letter without it.
-        private Originals originals(long first, long last) {
-            var found = new HashMap<Long, Record>();
-            long upTo = first;
+        private Originals originals(String topic, long first, long last) {
+            var found = new DeadOriginals(
+                    left,
+                    services.settings().maxMessageBytes(topic),
+                    from.log().recordMemory().decompression());
             if (from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true)
                     instanceof PartitionRead.Data data) {
                 try {
-                    upTo = Math.clamp(collect(data.records(), left, found), first, last);
-                } catch (IOException | MalformedMessageException e) {
+                    found.collect(data.records());
+                } catch (IOException | MalformedMessageException | ApiException e) {
                     LOG.warn(
                             "Dead letters without their records partition={}: {}",
                             from.topicPartition(),
                             e.getMessage());
                 }
             }
-            return new Originals(found, upTo);
+            return new Originals(found.records(), Math.clamp(found.upTo(), first, last));
         }
     }
 
     /// @param records by offset
     /// @param upTo the last offset that was looked at
     private record Originals(Map<Long, Record> records, long upTo) {}
-
-    /// @return the last offset of the last batch, -1 if there is none
-    private static long collect(RecordBytes records, List<DeadRecords> dead, Map<Long, Record> found)
-            throws IOException {
-        return switch (records) {
-            case RecordParts several -> {
-                long end = -1;
-                for (RecordBytes part : several.parts()) {
-                    end = Math.max(end, collect(part, dead, found));
-                }
-                yield end;
-            }
-            case BufferRecords inMemory -> {
-                // What is found outlives the reference.
-                ByteBuffer copy = ByteBuffer.allocate(inMemory.sizeInBytes());
-                copy.put(inMemory.buffer()).flip();
-                inMemory.release();
-                yield collect(copy, dead, found);
-            }
-            case FileRecords inFile -> {
-                try {
-                    yield collect(load(inFile), dead, found);
-                } finally {
-                    inFile.release();
-                }
-            }
-            default -> throw new IllegalArgumentException("cannot read records of " + records.getClass());
-        };
-    }
-
-    private static ByteBuffer load(FileRecords file) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(file.sizeInBytes());
-        while (bytes.hasRemaining()) {
-            if (file.channel().read(bytes, file.position() + bytes.position()) < 0) {
-                throw new EOFException("a segment ends before its records do");
-            }
-        }
-        return bytes.flip();
-    }
-
-    private static long collect(ByteBuffer batches, List<DeadRecords> dead, Map<Long, Record> found) {
-        long end = -1;
-        var walk = new RecordBatches(batches);
-        while (FetchedRecords.isWhole(walk)
-                && walk.batch().baseOffset() <= dead.getLast().last()) {
-            end = walk.batch().lastOffset();
-            List<DeadRecords> inBatch = DeadRecords.between(dead, walk.batch().baseOffset(), end);
-            if (inBatch.isEmpty()) {
-                continue;
-            }
-            try (RecordCursor cursor = walk.batch().cursor(DecompressionLimits.DEFAULT)) {
-                while (cursor.next()) {
-                    long offset = cursor.offset();
-                    if (inBatch.stream().anyMatch(it -> it.first() <= offset && offset <= it.last())) {
-                        found.put(cursor.offset(), cursor.record());
-                    }
-                }
-            }
-        }
-        return end;
-    }
 }

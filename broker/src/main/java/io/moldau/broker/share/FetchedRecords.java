@@ -2,6 +2,8 @@ package io.moldau.broker.share;
 
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.log.AbortedTransaction;
+import io.moldau.log.BatchReader;
+import io.moldau.log.LogSlice;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
@@ -10,13 +12,17 @@ import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import io.moldau.wire.record.RecordCursor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Records in memory that were read for a share group, and where their batches lie. Holds their references.
+/// Records that were read for a share group, and where their batches lie. They are in memory, unless they are one
+/// large batch, which stays in its file. Holds their references.
 public final class FetchedRecords {
 
     /// How large records and batches are at some place of a log.
@@ -31,7 +37,17 @@ public final class FetchedRecords {
     private final FetchedBatches batches;
     private final Density density;
 
-    private FetchedRecords(List<BufferRecords> parts, FetchedBatches batches, Density density) {
+    private final @Nullable LogSlice inFile;
+    private final boolean firstIsImplausible;
+
+    private FetchedRecords(
+            List<BufferRecords> parts,
+            @Nullable LogSlice inFile,
+            FetchedBatches batches,
+            Density density,
+            boolean firstIsImplausible) {
+        this.inFile = inFile;
+        this.firstIsImplausible = firstIsImplausible;
         this.parts = parts;
         this.batches = batches;
         this.density = density;
@@ -51,10 +67,20 @@ public final class FetchedRecords {
         int largest = 0;
         var scan = new AbortedScan(aborted);
         var found = new ArrayList<FetchedBatches.Batch>();
+        boolean firstIsImplausible = false;
+        boolean ended = false;
         for (BufferRecords part : parts) {
             var walk = new RecordBatches(part.buffer());
-            while (isWhole(walk)) {
+            while (!ended && isWhole(walk)) {
                 RecordBatch batch = walk.batch();
+                if (!batch.hasPlausibleCount()) {
+                    // Only the first batch of a read is verified, so this one has to begin the next read.
+                    ended = !found.isEmpty();
+                    if (ended) {
+                        break;
+                    }
+                    firstIsImplausible = true;
+                }
                 found.add(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), scan.hides(batch)));
                 offsets += batch.lastOffset() - batch.baseOffset() + 1;
                 largest = Math.max(largest, batch.sizeInBytes());
@@ -62,8 +88,46 @@ public final class FetchedRecords {
         }
         return new FetchedRecords(
                 parts,
+                null,
                 new FetchedBatches(found),
-                new Density(Math.ceilDiv(records.sizeInBytes(), Math.max(1, offsets)), largest));
+                new Density(Math.ceilDiv(records.sizeInBytes(), Math.max(1, offsets)), largest),
+                firstIsImplausible);
+    }
+
+    /// Reads only the header.
+    ///
+    /// @param slice exactly one batch of data; its reference passes on unless this throws
+    public static FetchedRecords ofLargeBatch(LogSlice slice, List<AbortedTransaction> aborted) throws IOException {
+        RecordBatch batch = slice.headerAt(0);
+        boolean hidden = batch.isControl() || new AbortedScan(aborted).hides(batch);
+        return new FetchedRecords(
+                List.of(),
+                slice,
+                new FetchedBatches(List.of(new FetchedBatches.Batch(batch.baseOffset(), batch.lastOffset(), hidden))),
+                new Density(Math.ceilDiv(slice.sizeInBytes(), batch.lastOffsetDelta() + 1L), slice.sizeInBytes()),
+                !batch.hasPlausibleCount());
+    }
+
+    /// Whether the first batch counts more records than it is likely to hold.
+    boolean firstIsImplausible() {
+        return firstIsImplausible;
+    }
+
+    /// Reads all records of the first batch, so not on an event loop.
+    ///
+    /// @throws MalformedMessageException as [BatchReader#verify]
+    /// @throws IOException if the file cannot be read
+    void verifyFirst(BatchReader reader) throws IOException {
+        if (inFile == null) {
+            RecordBatch batch = RecordBatch.at(parts.getFirst().buffer());
+            reader.verify(batch, batch.payload());
+            return;
+        }
+        try {
+            reader.verify(inFile.headerAt(0), inFile.payloadAt(0, inFile.sizeInBytes()));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /// Moves to the next batch if all of it is there.
@@ -92,6 +156,9 @@ public final class FetchedRecords {
 
     /// The batches that hold the records from `first` to `last`; the others are given back.
     public RecordBytes between(long first, long last) {
+        if (inFile != null) {
+            return inFile;
+        }
         var kept = new ArrayList<RecordBytes>();
         int size = 0;
         for (BufferRecords part : parts) {
@@ -117,6 +184,9 @@ public final class FetchedRecords {
 
     public void release() {
         parts.forEach(BufferRecords::release);
+        if (inFile != null) {
+            inFile.release();
+        }
     }
 
     /// Follows the transactions through the log as a consumer does: one that was aborted hides its producer's records

@@ -185,6 +185,18 @@ final class InFlightRecords {
         return delivered;
     }
 
+    /// The group is done with what is available or new from `readFrom` to `last`, without a delivery.
+    void passOver(long readFrom, long last) {
+        passOverGap(readFrom, last + 1);
+        moveStart();
+    }
+
+    /// How often the record has been delivered.
+    int deliveryCount(long offset) {
+        Map.Entry<Long, RecordRun> run = runs.floorEntry(offset);
+        return run == null || offset >= end ? 0 : run.getValue().deliveryCount();
+    }
+
     private void passOverGap(long from, long to) {
         if (from >= to) {
             return;
@@ -476,13 +488,13 @@ final class InFlightRecords {
     /// The state of these offsets as it will be when all changes succeed.
     Snapshot snapshot(List<Span> spans) {
         long from = end;
-        int done = 0;
+        long done = 0;
         for (RecordRun run : runs.values()) {
             boolean isFinal = stateToWrite(run).isFinal();
             if (from == end && !isFinal) {
                 from = run.first();
             }
-            done += from < end && isFinal ? (int) run.count() : 0;
+            done += from < end && isFinal ? run.count() : 0;
         }
         var news = new ArrayList<RecordRun>();
         for (Span span : spans) {
@@ -496,7 +508,7 @@ final class InFlightRecords {
                         run.deliveryCount()));
             }
         }
-        return new Snapshot(from, done, news);
+        return new Snapshot(from, (int) Math.min(done, Integer.MAX_VALUE), news);
     }
 
     /// The same of all records in flight.

@@ -16,7 +16,11 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerTask;
+import io.moldau.log.BatchReader;
 import io.moldau.log.storage.StorageException;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.record.DecompressionLimitException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -87,6 +91,12 @@ public final class SharePartition implements PartitionWatcher {
     private static final PartitionWatcher[] NONE = {};
 
     private final Key key;
+    /// Before the portions of a batch that keeps failing begin to shrink.
+    private static final int DELIVERIES_UNTIL_VERIFIED = 2;
+
+    /// The base offset of the batch that was last found readable.
+    private volatile long verifiedBatch = -1;
+
     private final Partition partition;
     private final int leaderEpoch;
     private final Services services;
@@ -367,6 +377,55 @@ public final class SharePartition implements PartitionWatcher {
     public long bytesFor(int count) {
         FetchedRecords.Density last = density;
         return last == null ? Long.MAX_VALUE : last.bytesFor(count);
+    }
+
+    /// Whether the first batch that was read has to pass [#verifyOrPassOver] before it is delivered: its header is
+    /// implausible, or it keeps coming back. An unreadable batch would otherwise be tried one offset at a time, for
+    /// as many offsets as it claims.
+    public boolean mustVerify(long readFrom, FetchedRecords read) {
+        if (read.batches().first() == verifiedBatch) {
+            return false;
+        }
+        synchronized (this) {
+            return read.firstIsImplausible()
+                    || (records != null && records.deliveryCount(readFrom) >= DELIVERIES_UNTIL_VERIFIED);
+        }
+    }
+
+    /// Reads the records of the first batch. If they are invalid, the group is done with them. Not on an event loop.
+    ///
+    /// @return whether the batch can be delivered
+    /// @throws ApiException if there is no memory for it now
+    public boolean verifyOrPassOver(long readFrom, FetchedRecords read) throws IOException {
+        FetchedBatches.Batch first = read.batches().batches().getFirst();
+        try {
+            read.verifyFirst(new BatchReader(partition.log().recordMemory().decompression()));
+        } catch (DecompressionLimitException e) {
+            // A consumer may have more memory than this node.
+            LOG.debug("A batch is delivered unverified key={} offset={} reason={}", key, first.first(), e.getMessage());
+        } catch (MalformedMessageException e) {
+            LOG.warn(
+                    "A share group passes over an unreadable batch key={} offsets={}-{} reason={}",
+                    key,
+                    first.first(),
+                    first.last(),
+                    e.getMessage());
+            passOver(readFrom, first.last());
+            return false;
+        }
+        verifiedBatch = first.first();
+        return true;
+    }
+
+    private void passOver(long readFrom, long last) {
+        synchronized (this) {
+            if (records == null || over) {
+                return;
+            }
+            records.passOver(readFrom, last);
+            unwritten.add(new Unwritten(null, List.of(new Span(readFrom, last)), new CompletableFuture<>()));
+        }
+        write();
     }
 
     /// Locks records for a member, out of those that were read.

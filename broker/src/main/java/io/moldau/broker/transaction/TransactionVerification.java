@@ -117,22 +117,38 @@ public final class TransactionVerification {
             }
             queues.put(key, new ArrayDeque<>(List.of(waiting)));
         }
-        VerificationGuard guard;
+        // Once more, now that later batches queue up behind this one: the one before it may have been appended.
+        partition.withoutWaiting(
+                () -> begin(partition, producerId, epoch, sequence, terms.transaction()),
+                begun -> ask(key, partition, transactionalId, terms, begun));
+    }
+
+    /// @param guard null if the coordinator need not be asked
+    private record Begun(Errors error, @Nullable VerificationGuard guard) {}
+
+    private static Begun begin(
+            Partition partition, long producerId, short epoch, int sequence, TransactionTerms terms) {
         try {
-            // Once more, now that later batches queue up behind this one: the one before it may have been appended.
-            guard = partition.beginVerification(producerId, epoch, sequence, terms.transaction());
+            return new Begun(Errors.NONE, partition.beginVerification(producerId, epoch, sequence, terms));
         } catch (ApiException refused) {
-            refuse(key, refused.error());
+            return new Begun(refused.error(), null);
+        }
+    }
+
+    private void ask(Key key, Partition partition, String transactionalId, AppendTerms terms, Begun begun) {
+        if (begun.error() != Errors.NONE) {
+            refuse(key, begun.error());
             return;
         }
+        VerificationGuard guard = begun.guard();
         if (guard == null) {
             appendAll(key, partition, null);
             return;
         }
         var question = new CoordinatorQuestions.Question(
                 transactionalId,
-                producerId,
-                epoch,
+                key.producerId(),
+                key.producerEpoch(),
                 partition.topicPartition(),
                 terms.transaction().check() == TransactionTerms.Check.ADDED);
         questions.ask(question, error -> {
@@ -229,19 +245,35 @@ public final class TransactionVerification {
             answer.verified(terms);
             return;
         }
-        VerificationGuard guard;
+        Partition partition;
         try {
-            guard = partitions.online(id).beginVerification(producerId, producerEpoch, RecordBatch.NO_SEQUENCE, terms);
+            partition = partitions.online(id);
         } catch (ApiException refused) {
             answer.refused(refused.error());
             return;
         }
+        var question = new CoordinatorQuestions.Question(
+                transactionalId, producerId, producerEpoch, id, terms.check() == TransactionTerms.Check.ADDED);
+        partition.withoutWaiting(
+                () -> begin(partition, producerId, producerEpoch, RecordBatch.NO_SEQUENCE, terms),
+                begun -> askAboutOffsets(question, apiVersion, terms, begun, answer));
+    }
+
+    private void askAboutOffsets(
+            CoordinatorQuestions.Question question,
+            short apiVersion,
+            TransactionTerms terms,
+            Begun begun,
+            OffsetsAnswer answer) {
+        if (begun.error() != Errors.NONE) {
+            answer.refused(begun.error());
+            return;
+        }
+        VerificationGuard guard = begun.guard();
         if (guard == null) {
             answer.verified(terms);
             return;
         }
-        var question = new CoordinatorQuestions.Question(
-                transactionalId, producerId, producerEpoch, id, terms.check() == TransactionTerms.Check.ADDED);
         Consumer<Errors> told = error -> {
             switch (error) {
                 case NONE -> answer.verified(terms.with(guard));

@@ -1,5 +1,6 @@
 package io.moldau.ops.records;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.ops.state.LeaderReads;
 import java.nio.ByteBuffer;
@@ -34,7 +35,11 @@ public final class LeaderSource implements RecordSource {
 
     @Override
     public ByteBuffer read(long offset) {
-        return told(leaders.batches(partition, offset, CHUNK_BYTES));
+        try {
+            return told(leaders.batches(partition, offset, CHUNK_BYTES));
+        } catch (ApiException e) {
+            throw new SourceException(String.valueOf(e.getMessage()));
+        }
     }
 
     private <T> T told(@Nullable T answer) {

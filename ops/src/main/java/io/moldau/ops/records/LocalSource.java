@@ -7,6 +7,7 @@ import io.moldau.log.LogView;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
+import io.moldau.ops.state.LeaderReads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -41,18 +42,21 @@ public final class LocalSource implements RecordSource {
     @Override
     public ByteBuffer read(long offset) {
         return switch (sound(() -> partition.log().read(offset, CHUNK_BYTES, partition.highWatermark(), true))) {
-            case ReadOutcome.Slice(LogSlice slice) -> copied(slice);
+            case ReadOutcome.Slice(LogSlice slice) -> copied(slice, offset);
             case ReadOutcome.OutOfRange ignored ->
                 throw new SourceException(
                         "offset " + offset + " of " + partition.topicPartition() + " has just been" + " deleted");
         };
     }
 
-    private ByteBuffer copied(LogSlice slice) {
+    private ByteBuffer copied(LogSlice slice, long offset) {
         try {
+            LeaderReads.requireCopyable(partition.topicPartition(), offset, slice.sizeInBytes());
             var bytes = ByteBuffer.allocate(slice.sizeInBytes());
             slice.read(bytes);
             return bytes.flip();
+        } catch (ApiException e) {
+            throw new SourceException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw unreadable(e);
         } finally {

@@ -6,6 +6,7 @@ import io.moldau.ops.records.RecordPage.Found;
 import io.moldau.ops.records.RecordPage.HeaderField;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.ControlRecord;
+import io.moldau.wire.record.DecompressionLimitException;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatch;
@@ -33,7 +34,8 @@ public final class RecordSearch {
 
     private static final int MOST_HEADERS = 100;
 
-    private static final DecompressionLimits LIMITS = new DecompressionLimits(16 << 20, 64L << 20, 27);
+    private static final DecompressionLimits LIMITS = new DecompressionLimits(
+            Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2 << 20, 16 << 20), 64L << 20, 27);
 
     private enum Stop {
         LIMIT("limit"),
@@ -139,6 +141,10 @@ public final class RecordSearch {
             return null;
         }
         try {
+            if (batch.compression().cost(batch.payload()).memoryBytes() > LIMITS.maxRecordBytes()) {
+                throw new DecompressionLimitException(
+                        "Decompressing it takes more than the allowed " + LIMITS.maxRecordBytes() + " bytes of memory");
+            }
             cursor.open(batch, LIMITS);
             while (cursor.next()) {
                 if (cursor.offset() < next) {

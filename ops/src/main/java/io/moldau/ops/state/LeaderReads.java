@@ -2,8 +2,10 @@ package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
 import io.moldau.broker.peer.PeerResponse;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.BatchReader;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
@@ -13,16 +15,17 @@ import io.moldau.wire.message.ListOffsetsRequestData.ListOffsetsTopic;
 import io.moldau.wire.message.ListOffsetsResponseData;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
-import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatches;
-import io.moldau.wire.record.RecordCursor;
+import io.moldau.wire.record.RecordScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the leaders of partitions, as a consumer would: where they begin and end, when a record was written, and for
@@ -39,6 +42,9 @@ public final class LeaderReads {
 
     /// Fetches outside of a session.
     private static final int NO_SESSION = -1;
+
+    private static final int HEAP_PARTS_PER_COPY = 16;
+    private static final int LEAST_COPY_BYTES = 2 << 20;
 
     private final NodeView node;
     private final BrokerCalls calls;
@@ -108,13 +114,35 @@ public final class LeaderReads {
 
     /// The timestamp of the first record at or behind the offset, -1 if nobody says.
     long timestampAt(TopicPartition partition, long offset) {
-        ByteBuffer batches = batches(partition, offset, 1);
-        return batches == null ? -1 : firstTimestamp(batches, offset);
+        Long timestamp = fetch(partition, offset, 1, batches -> firstTimestamp(batches, offset));
+        return timestamp == null ? -1 : timestamp;
     }
 
     /// Batches from the one that holds the offset on, at least one if there is one below the high watermark; null if
     /// nobody answers, or the offset is none of the partition's.
+    ///
+    /// @throws ApiException as [#requireCopyable]
     public @Nullable ByteBuffer batches(TopicPartition partition, long offset, int maxBytes) {
+        return fetch(partition, offset, maxBytes, batches -> {
+            requireCopyable(partition, offset, batches.remaining());
+            return ByteBuffer.allocate(batches.remaining()).put(batches).flip();
+        });
+    }
+
+    /// @throws ApiException `MESSAGE_TOO_LARGE` if a copy of that many bytes would take too much of the heap
+    public static void requireCopyable(TopicPartition partition, long offset, int bytes) {
+        long most = Math.max(LEAST_COPY_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PARTS_PER_COPY);
+        if (bytes > most) {
+            throw new ApiException(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "the batch at offset " + offset + " of " + partition + " has " + bytes
+                            + " bytes, and this node shows batches of up to " + most
+                            + ". Read it with a consumer, or start behind it");
+        }
+    }
+
+    /// @param use is lent the batches in the response's buffer
+    private <T> @Nullable T fetch(TopicPartition partition, long offset, int maxBytes, Function<ByteBuffer, T> use) {
         var request = new FetchRequestData()
                 .setReplicaId(-1)
                 .setMaxWaitMs(0)
@@ -128,19 +156,19 @@ public final class LeaderReads {
                                 .setFetchOffset(offset)
                                 .setPartitionMaxBytes(maxBytes)))));
         try (PeerResponse response = calls.ask(leader(partition), FETCH_VERSION, request)) {
-            return response == null ? null : copied(response.as(FetchResponseData.class));
+            ByteBuffer batches = response == null ? null : batchesIn(response.as(FetchResponseData.class));
+            return batches == null ? null : use.apply(batches);
         }
     }
 
-    private static @Nullable ByteBuffer copied(FetchResponseData response) {
+    private static @Nullable ByteBuffer batchesIn(FetchResponseData response) {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
                 if (partition.errorCode() != Errors.NONE.code()) {
                     return null;
                 }
                 if (partition.records() instanceof BufferRecords records) {
-                    ByteBuffer bytes = records.buffer().duplicate();
-                    return ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+                    return records.buffer();
                 }
                 return ByteBuffer.allocate(0);
             }
@@ -148,19 +176,21 @@ public final class LeaderReads {
         return null;
     }
 
-    private static long firstTimestamp(ByteBuffer bytes, long offset) {
+    private long firstTimestamp(ByteBuffer bytes, long offset) {
         var batches = new RecordBatches(bytes);
-        try (var cursor = new RecordCursor()) {
+        try (var reader = new BatchReader(
+                Objects.requireNonNull(node.broker()).logs().recordMemory().decompression())) {
             while (batches.next()) {
-                cursor.open(batches.batch(), DecompressionLimits.DEFAULT);
-                while (cursor.next()) {
-                    if (cursor.offset() >= offset) {
-                        return cursor.timestamp();
+                RecordScan records =
+                        reader.open(batches.batch(), batches.batch().payload());
+                while (records.next()) {
+                    if (records.offset() >= offset) {
+                        return records.timestamp();
                     }
                 }
             }
             return -1;
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException | ApiException e) {
             // What a leader sends is checked by those who live by it.
             return -1;
         }

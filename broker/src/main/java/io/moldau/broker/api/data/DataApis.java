@@ -29,6 +29,8 @@ public final class DataApis {
     /// @param fetchMaxBytes `fetch.max.bytes`
     /// @param readReplicas which replica a consumer should rather read from
     /// @param verification of the batches of transactions
+    /// @param decompressors for decompression that takes too long for an event loop
+    /// @param deleters wait for the fsyncs of DeleteRecords, so that those cannot occupy all `diskThreads`
     public record Services(
             PartitionRegistry partitions,
             FetchSessions sessions,
@@ -37,7 +39,33 @@ public final class DataApis {
             Time time,
             int fetchMaxBytes,
             ReadReplicas readReplicas,
-            TransactionVerification verification) {}
+            TransactionVerification verification,
+            Executor decompressors,
+            Executor deleters) {
+
+        /// With `diskThreads` for all slow work.
+        public Services(
+                PartitionRegistry partitions,
+                FetchSessions sessions,
+                Executor diskThreads,
+                MemorySource memory,
+                Time time,
+                int fetchMaxBytes,
+                ReadReplicas readReplicas,
+                TransactionVerification verification) {
+            this(
+                    partitions,
+                    sessions,
+                    diskThreads,
+                    memory,
+                    time,
+                    fetchMaxBytes,
+                    readReplicas,
+                    verification,
+                    diskThreads,
+                    diskThreads);
+        }
+    }
 
     /// What the APIs of share consumers need besides.
     public record ShareServices(ShareSessions sessions, ShareGroupSettings settings) {}
@@ -46,7 +74,7 @@ public final class DataApis {
         router.on(
                         ApiKey.PRODUCE,
                         ProduceRequestData.class,
-                        new ProduceHandler(services.partitions(), services.verification()))
+                        new ProduceHandler(services.partitions(), services.verification(), services.decompressors()))
                 .on(
                         ApiKey.FETCH,
                         FetchRequestData.class,
@@ -69,7 +97,7 @@ public final class DataApis {
                 .on(
                         ApiKey.DELETE_RECORDS,
                         DeleteRecordsRequestData.class,
-                        new DeleteRecordsHandler(services.partitions(), services.diskThreads()));
+                        new DeleteRecordsHandler(services.partitions(), services.deleters()));
     }
 
     /// Adds what share consumers read by (KIP-932).

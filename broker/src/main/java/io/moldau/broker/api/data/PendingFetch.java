@@ -429,15 +429,28 @@ final class PendingFetch implements Runnable {
                 rack == null);
     }
 
+    /// Partitions that gave records go to the end (KIP-74). Only the first to give any may exceed the limits, so each
+    /// one has to come first in its turn.
+    private void requeue(List<Found> all) {
+        for (Found found : all) {
+            if (found.bytes() == 0 && found.isWorthAnotherLook()) {
+                session.enqueue(found.entry());
+            }
+        }
+        for (Found found : all) {
+            if (found.bytes() > 0) {
+                session.enqueue(found.entry());
+            }
+        }
+    }
+
     private FetchResponseData respond(List<Found> all) {
         var response = new FetchResponseData().setSessionId(session.id());
         FetchableTopicResponse topic = null;
         LeaderHints hints = null;
+        requeue(all);
         for (Found found : all) {
             FetchedPartition entry = found.entry();
-            if (found.isWorthAnotherLook()) {
-                session.enqueue(entry);
-            }
             if (!terms.full() && !found.isNews()) {
                 continue;
             }

@@ -20,6 +20,8 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
+import io.moldau.log.AbortedTransaction;
+import io.moldau.log.LogSlice;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
@@ -64,7 +66,8 @@ final class PendingShareFetch implements PartitionWatcher {
     private static final int WAITING = 2;
     private static final int DONE = 3;
 
-    /// The most of a partition that is read for one answer. All of it is in memory, since it is looked through.
+    /// The most of a partition that is read for one answer. All of it is in memory, since it is looked through;
+    /// a first batch that is larger is sent from its file.
     private static final int READ_BYTES = 1 << 20;
 
     /// Up to here a read costs too little to be cut down to what the member probably takes.
@@ -90,6 +93,11 @@ final class PendingShareFetch implements PartitionWatcher {
     private final Map<PartitionId, CompletableFuture<Answer>> counted = new HashMap<>();
 
     private boolean watching;
+
+    /// Of the last look: a batch has to be verified by a reader thread, or one was passed over.
+    private boolean needsReader;
+
+    private boolean passedOver;
 
     /// There is no point in waiting any longer.
     private volatile boolean over;
@@ -197,7 +205,13 @@ final class PendingShareFetch implements PartitionWatcher {
                 services.readers().execute(() -> look(false));
                 return;
             }
-            boolean again = fetch(sources);
+            needsReader = false;
+            passedOver = false;
+            boolean again = fetch(sources, onEventLoop) || passedOver;
+            if (needsReader && !answer.isDecisive()) {
+                services.readers().execute(() -> look(false));
+                return;
+            }
             if (answer.isDecisive() || over) {
                 finish();
                 return;
@@ -310,7 +324,7 @@ final class PendingShareFetch implements PartitionWatcher {
     // --- reading and locking ---
 
     /// @return whether there was something, though nothing that this member gets: the next look finds more
-    private boolean fetch(List<Source> sources) {
+    private boolean fetch(List<Source> sources, boolean onEventLoop) {
         int wanted = terms.demand().maxRecords();
         if (gone || wanted <= 0 || sources.isEmpty() || !(over || hasMinBytes(sources))) {
             return false;
@@ -323,12 +337,12 @@ final class PendingShareFetch implements PartitionWatcher {
         int left = wanted;
         long loaded = 0;
         for (Source source : sources) {
-            if (left <= 0 || (loaded > 0 && loaded >= terms.maxBytes())) {
+            if (left <= 0 || needsReader || (loaded > 0 && loaded >= terms.maxBytes())) {
                 break;
             }
             int enough = Math.clamp(source.share().bytesFor(left), SMALL_READ_BYTES, READ_BYTES);
-            Read read = read(source, Math.clamp(terms.maxBytes() - loaded, 0, enough), loaded == 0);
-            if (read != null) {
+            Read read = read(source, Math.clamp(terms.maxBytes() - loaded, 0, enough), loaded == 0, onEventLoop);
+            if (read != null && isDeliverable(read, onEventLoop)) {
                 loaded += read.bytes();
                 left -= acquire(read, left);
             }
@@ -359,10 +373,14 @@ final class PendingShareFetch implements PartitionWatcher {
         return source.share().partition().read(source.from(), maxBytes, atLeastOne, isolation(), -1, -1, true);
     }
 
-    private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne) {
+    private @Nullable Read read(Source source, int maxBytes, boolean atLeastOne, boolean onEventLoop) {
         switch (locate(source, maxBytes, atLeastOne)) {
             case PartitionRead.Data data
             when data.records().sizeInBytes() > 0 -> {
+                List<AbortedTransaction> aborted = data.aborted() == null ? List.of() : data.aborted();
+                if (data.records() instanceof LogSlice slice && slice.sizeInBytes() > READ_BYTES) {
+                    return readLargeBatch(source, slice, aborted, onEventLoop);
+                }
                 RecordBytes ready;
                 try {
                     ready = services.files().inMemory(data.records());
@@ -371,8 +389,7 @@ final class PendingShareFetch implements PartitionWatcher {
                     return null;
                 }
                 try {
-                    FetchedRecords records =
-                            FetchedRecords.of(ready, data.aborted() == null ? List.of() : data.aborted());
+                    FetchedRecords records = FetchedRecords.of(ready, aborted);
                     if (!records.isEmpty()) {
                         return new Read(source, records, ready.sizeInBytes());
                     }
@@ -388,6 +405,42 @@ final class PendingShareFetch implements PartitionWatcher {
             default -> {}
         }
         return null;
+    }
+
+    private @Nullable Read readLargeBatch(
+            Source source, LogSlice slice, List<AbortedTransaction> aborted, boolean onEventLoop) {
+        try {
+            if (!onEventLoop) {
+                FileReads.prefetch(slice);
+            }
+            return new Read(source, FetchedRecords.ofLargeBatch(slice, aborted), slice.sizeInBytes());
+        } catch (IOException e) {
+            slice.release();
+            answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read");
+            return null;
+        }
+    }
+
+    /// Releases the records if they are not.
+    private boolean isDeliverable(Read read, boolean onEventLoop) {
+        Source source = read.source();
+        if (!source.share().mustVerify(source.from(), read.records())) {
+            return true;
+        }
+        try {
+            if (onEventLoop) {
+                needsReader = true;
+            } else if (source.share().verifyOrPassOver(source.from(), read.records())) {
+                return true;
+            } else {
+                passedOver = true;
+            }
+        } catch (IOException | ApiException e) {
+            // Share consumers retry after this error, whether the disk failed or the memory was busy.
+            answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, "the log cannot be read: " + e.getMessage());
+        }
+        read.records().release();
+        return false;
     }
 
     /// @return how many records the member got

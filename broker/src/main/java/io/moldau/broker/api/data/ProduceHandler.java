@@ -1,11 +1,13 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.api.data.ProduceValidation.Verdict;
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.AppendCallback;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.WatermarkWait;
+import io.moldau.broker.request.ProducerSession;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.transaction.TransactionVerification;
@@ -15,6 +17,8 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.log.AppendOutcome;
+import io.moldau.log.MemoryGate;
+import io.moldau.log.append.Rejection;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ProduceRequestData;
@@ -27,6 +31,7 @@ import io.moldau.wire.message.ProduceResponseData.NodeEndpoint;
 import io.moldau.wire.message.ProduceResponseData.PartitionProduceResponse;
 import io.moldau.wire.message.ProduceResponseData.TopicProduceResponse;
 import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.RecordBatch;
@@ -35,15 +40,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Produce, versions 3 to 13. From version 13 on topics go by id (KIP-516), from 10 on a wrong broker names the
 /// right one (KIP-951), from 8 on an answer says which record is to blame (KIP-467).
 ///
-/// The event loop that read the request validates and appends here and now. Only acks=all may leave something to
-/// wait for: that is kept with the partition, and the answer is made by whoever raises its high watermark.
+/// The event loop that read the request validates and appends at once, unless a batch needs long decompression:
+/// then it and the connection's later batches go to other threads, in order. A wait for the high watermark
+/// (acks=all) or for an fsync (`flush.messages`) is kept with the partition, and the thread that ends it completes
+/// the response.
 public final class ProduceHandler implements RequestHandler<ProduceRequestData> {
 
     private static final short ACKS_ALL = -1;
@@ -69,12 +79,28 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             Errors.INVALID_TIMESTAMP,
             Errors.INVALID_RECORD);
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
+
+    /// Of one response. A few compressed bytes can hold many invalid records.
+    private static final int MOST_RECORD_ERRORS = 1000;
+
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private final PartitionRegistry partitions;
     private final TransactionVerification verification;
 
+    private final ProduceValidation validation;
+    private final Executor decompressors;
+
+    /// Decompresses on the thread that handles the request, however long that takes.
     public ProduceHandler(PartitionRegistry partitions, TransactionVerification verification) {
+        this(partitions, verification, Runnable::run);
+    }
+
+    /// @param decompressors threads for long decompression, which may wait for memory
+    public ProduceHandler(PartitionRegistry partitions, TransactionVerification verification, Executor decompressors) {
+        this.validation = new ProduceValidation(partitions.time());
+        this.decompressors = decompressors;
         this.partitions = partitions;
         this.verification = verification;
     }
@@ -93,6 +119,16 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         /// Partitions not decided yet, and one for the loop over them.
         private final AtomicInteger open = new AtomicInteger(1);
+
+        /// Partitions whose records are still needed, and one for the loop over them.
+        private final AtomicInteger unappended = new AtomicInteger(1);
+
+        /// Releases the frame's memory once a batch was deferred. Set by the event loop while it counts as
+        /// unappended.
+        private @Nullable Runnable retainedFrame;
+
+        /// Guarded by `waiting`.
+        private int recordErrors;
 
         private final List<Waiting> waiting = new ArrayList<>(0);
         private @Nullable Deadline deadline;
@@ -139,6 +175,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                     }
                 }
             }
+            recordsDone();
             synchronized (waiting) {
                 if (open.get() > 1) {
                     deadline =
@@ -197,13 +234,83 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                         Errors.INVALID_TOPIC_EXCEPTION, name + " is written by the broker itself, not by producers");
             }
             BufferRecords records = checked(data.records());
-            AppendTerms terms = request.acks() == ACKS_ALL ? AppendTerms.CLIENT_ALL : AppendTerms.CLIENT_LEADER;
+            ProducerSession session = context.producerSession();
+            Verdict verdict = session.isIdle()
+                    ? validation.quickly(session, partition.log(), records.buffer(), context.receivedNanos())
+                    : null;
             open.incrementAndGet();
+            unappended.incrementAndGet();
+            if (verdict == null || verdict instanceof Verdict.Slow) {
+                defer(session, partition, records, answer);
+            } else {
+                append(verdict, partition, records, answer);
+            }
+        }
+
+        private void defer(
+                ProducerSession session, Partition partition, BufferRecords records, PartitionProduceResponse answer) {
+            if (retainedFrame == null) {
+                // It is appended even if the client disconnects, which one with acks=0 may do at once.
+                retainedFrame = context.retainFrame();
+            }
+            records.retain();
+            session.defer(decompressors, () -> {
+                try {
+                    append(validateFully(session, partition, records), partition, records, answer);
+                } finally {
+                    records.release();
+                }
+            });
+        }
+
+        private Verdict validateFully(ProducerSession session, Partition partition, BufferRecords records) {
+            try {
+                return validation.fully(session, partition.log(), records.buffer());
+            } catch (RuntimeException | LinkageError e) {
+                // Such as a codec whose native library cannot be loaded. Nothing further up would send a response.
+                LOG.error("Validating a batch failed partition={}", partition.topicPartition(), e);
+                return new Verdict.Refused(new Rejection(
+                        Errors.UNKNOWN_SERVER_ERROR,
+                        "validating a batch for " + partition.topicPartition() + " failed: " + e));
+            }
+        }
+
+        private void append(
+                Verdict verdict, Partition partition, BufferRecords records, PartitionProduceResponse answer) {
+            AppendCallback.WithEpoch then = responding(partition, answer);
+            switch (verdict) {
+                case Verdict.Valid _ -> append(partition, records, true, then);
+                case Verdict.NoBatch _ -> append(partition, records, false, then);
+                case Verdict.Recompressed(ByteBuffer batch, MemoryGate.Lease memory) ->
+                    append(partition, HeapRecords.of(batch), true, (outcome, leaderEpoch) -> {
+                        memory.close();
+                        then.appended(outcome, leaderEpoch);
+                    });
+                case Verdict.Refused(Rejection rejection) -> then.appended(partition.refuse(records, rejection));
+                case Verdict.Slow _ -> throw new IllegalStateException("The batch has not been validated");
+            }
+        }
+
+        private void append(
+                Partition partition, BufferRecords records, boolean validated, AppendCallback.WithEpoch then) {
+            AppendTerms terms = AppendTerms.ofClient(request.acks() == ACKS_ALL, validated);
             if (isTransactional(records)) {
                 produceInTransaction(
-                        partition, records, terms.with(verification.produceTerms(context.apiVersion())), answer);
+                        partition, records, terms.with(verification.produceTerms(context.apiVersion())), then);
             } else {
-                partition.appendAsLeader(records, terms, responding(partition, answer));
+                partition.appendAsLeader(records, terms, then);
+            }
+        }
+
+        /// The frame need not stay reserved while the response waits for followers, who need memory to fetch.
+        private void recordsDone() {
+            if (unappended.decrementAndGet() > 0) {
+                return;
+            }
+            if (retainedFrame != null) {
+                retainedFrame.run();
+            } else if (request.acks() != ACKS_NONE) {
+                context.releaseFrame();
             }
         }
 
@@ -222,7 +329,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         /// The first batch of a transaction in the partition waits for the transaction coordinator.
         private void produceInTransaction(
-                Partition partition, BufferRecords records, AppendTerms terms, PartitionProduceResponse answer) {
+                Partition partition, BufferRecords records, AppendTerms terms, AppendCallback.WithEpoch then) {
             partition.appendAsLeader(records, terms, (AppendCallback.WithEpoch) (outcome, leaderEpoch) -> {
                 if (outcome instanceof AppendOutcome.Unverified) {
                     verification.append(
@@ -231,9 +338,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                             context.apiVersion(),
                             records,
                             terms,
-                            responding(partition, answer));
+                            then);
                 } else {
-                    appended(partition, outcome, leaderEpoch, answer);
+                    then.appended(outcome, leaderEpoch);
                 }
             });
         }
@@ -299,6 +406,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         private void appended(
                 Partition partition, AppendOutcome outcome, int leaderEpoch, PartitionProduceResponse answer) {
+            recordsDone();
             switch (outcome) {
                 case AppendOutcome.Appended it -> {
                     answer.setBaseOffset(it.baseOffset())
@@ -317,7 +425,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                     decided();
                 }
                 case AppendOutcome.Rejected it -> {
-                    for (AppendOutcome.RecordError record : it.recordErrors()) {
+                    for (AppendOutcome.RecordError record : withinLimit(it.recordErrors())) {
                         answer.recordErrors()
                                 .add(new BatchIndexAndErrorMessage()
                                         .setBatchIndex(record.batchIndex())
@@ -332,13 +440,22 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
         }
 
+        private List<AppendOutcome.RecordError> withinLimit(List<AppendOutcome.RecordError> errors) {
+            synchronized (waiting) {
+                int named = Math.min(errors.size(), MOST_RECORD_ERRORS - recordErrors);
+                recordErrors += named;
+                return errors.subList(0, named);
+            }
+        }
+
         private void acknowledge(
                 Partition partition, int leaderEpoch, long lastOffset, PartitionProduceResponse answer) {
-            if (request.acks() != ACKS_ALL) {
+            boolean all = request.acks() == ACKS_ALL;
+            if (request.acks() == ACKS_NONE || (!all && !partition.awaitsFlush(lastOffset + 1))) {
                 decided();
                 return;
             }
-            if (partition.highWatermarkIn(leaderEpoch) > lastOffset) {
+            if (all && partition.highWatermarkIn(leaderEpoch) > lastOffset) {
                 committed(partition, answer);
                 decided();
                 return;
@@ -350,16 +467,25 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                     decided();
                     return;
                 }
-                WatermarkWait wait = partition.whenHighWatermarkReaches(leaderEpoch, lastOffset + 1, outcome -> {
+                WatermarkWait.Listener listener = outcome -> {
                     if (outcome != Errors.NONE) {
-                        fail(answer, outcome, "leadership ended before all in-sync replicas had the records");
-                    } else {
+                        fail(answer, outcome, "leadership ended before " + awaited());
+                    } else if (all) {
                         committed(partition, answer);
                     }
                     decided();
-                });
+                };
+                WatermarkWait wait = all
+                        ? partition.whenHighWatermarkReaches(leaderEpoch, lastOffset + 1, listener)
+                        : partition.whenFlushed(leaderEpoch, lastOffset + 1, listener);
                 waiting.add(new Waiting(wait, answer));
             }
+        }
+
+        private String awaited() {
+            return request.acks() == ACKS_ALL
+                    ? "all in-sync replicas had the records"
+                    : "the records were fsynced for flush.messages";
         }
 
         /// All in-sync replicas have the records; those may be too few by now.
@@ -374,7 +500,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         /// The time the client gave is over: what is not acknowledged is answered so.
         private void expire() {
-            endWaits("not all in-sync replicas had the records within " + request.timeoutMs() + " ms");
+            endWaits((request.acks() == ACKS_ALL
+                            ? "not all in-sync replicas had the records"
+                            : "the records were not fsynced")
+                    + " within " + request.timeoutMs() + " ms");
         }
 
         private void giveUp() {

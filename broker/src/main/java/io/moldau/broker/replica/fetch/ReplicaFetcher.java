@@ -37,7 +37,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -147,7 +149,8 @@ final class ReplicaFetcher {
     private final Mailbox mailbox;
 
     // All below is owned by the mailbox.
-    private final Map<Key, Followed> followed = new LinkedHashMap<>();
+    /// In the order of a full fetch: a partition that received records moves to the end (KIP-74).
+    private final SequencedMap<Key, Followed> followed = new LinkedHashMap<>();
 
     /// Those in another state than the leader knows, perhaps.
     private final Set<Followed> touched = new LinkedHashSet<>();
@@ -482,7 +485,6 @@ final class ReplicaFetcher {
                 .setSessionId(sessionId)
                 .setSessionEpoch(sessionEpoch);
         long number = ++requests;
-        Map<Uuid, FetchTopic> topics = new HashMap<>();
         Map<Uuid, ForgottenTopic> forgotten = new HashMap<>();
         for (Followed it : full ? followed.values() : touched) {
             holdBack(it);
@@ -490,7 +492,7 @@ final class ReplicaFetcher {
             if (state != null) {
                 if (full || it.isNews()) {
                     it.toldStart = it.partition.logStartOffset();
-                    add(request, topics, it, state);
+                    add(request, it, state);
                     it.told = state;
                     it.toldBy = number;
                     toForget.remove(it.key);
@@ -517,12 +519,13 @@ final class ReplicaFetcher {
                 .whenComplete((answer, failure) -> mailbox.submit(() -> onAnswer(sent, answer, failure)));
     }
 
-    private void add(FetchRequestData request, Map<Uuid, FetchTopic> topics, Followed it, FetcherState state) {
-        topics.computeIfAbsent(it.key.topicId(), id -> {
-                    var topic = new FetchTopic().setTopicId(id);
-                    request.topics().add(topic);
-                    return topic;
-                })
+    /// A topic is named again where that keeps the order of the partitions.
+    private void add(FetchRequestData request, Followed it, FetcherState state) {
+        List<FetchTopic> topics = request.topics();
+        if (topics.isEmpty() || !topics.getLast().topicId().equals(it.key.topicId())) {
+            topics.add(new FetchTopic().setTopicId(it.key.topicId()));
+        }
+        topics.getLast()
                 .partitions()
                 .add(new FetchPartition()
                         .setPartition(it.key.partition())
@@ -622,6 +625,9 @@ final class ReplicaFetcher {
                 BufferRecords records =
                         data.records() instanceof BufferRecords inMemory ? inMemory : HeapRecords.empty();
                 int size = records.sizeInBytes();
+                if (size > 0) {
+                    followed.putLast(it.key, it);
+                }
                 appending++;
                 it.partition.appendAsFollower(
                         it.term,
@@ -638,12 +644,14 @@ final class ReplicaFetcher {
                         asked.fetchOffset(),
                         leaderId,
                         asked.leaderEpoch());
-                services.background()
+                it.partition
+                        .diskThreads()
                         .execute(() -> it.partition.truncateAsFollower(
                                 it.term, offset, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
             }
             case Effect.StartAgainAt(long offset) ->
-                services.background()
+                it.partition
+                        .diskThreads()
                         .execute(() -> it.partition.startAgainAsFollower(
                                 it.term, offset, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
         }
@@ -701,7 +709,7 @@ final class ReplicaFetcher {
             return;
         }
         it.followingStart = true;
-        services.background().execute(() -> {
+        it.partition.diskThreads().execute(() -> {
             it.partition.followLogStart(it.term, leaderStartOffset);
             mailbox.submit(() -> {
                 it.followingStart = false;

@@ -15,6 +15,7 @@ import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.Replication;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.TopicSettings;
 import io.moldau.broker.request.NodeRequestHandler;
@@ -31,6 +32,7 @@ import io.moldau.broker.transaction.TestVerification;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
@@ -76,8 +78,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A node reduced to what the data APIs need: real event loops, real logs, metadata written by hand. It also
@@ -99,6 +103,7 @@ public final class DataNode implements AutoCloseable {
     final PartitionRegistry partitions;
     final FetchSessions sessions;
     final TailCache tails;
+    final MemoryBudget memory;
     final FaultHandler.Recording faults = new FaultHandler.Recording();
     final MemoryShareState shareState = new MemoryShareState();
     final TestShareSettings shareSettings = new TestShareSettings();
@@ -125,12 +130,56 @@ public final class DataNode implements AutoCloseable {
             RequestMetrics metrics,
             int sessionSlots)
             throws IOException {
+        this(directory, storage, network, port, metrics, sessionSlots, MemoryBudget.unlimited(), network.eventLoops());
+    }
+
+    /// A node whose connections share one event loop, and that fsyncs on its disk threads.
+    static DataNode withOneLoop(Path directory, LogStorage storage, MemoryBudget memory) throws IOException {
+        return new DataNode(directory, storage, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 10, memory, 1);
+    }
+
+    /// Occupies the disk threads until the latch is counted down.
+    CountDownLatch pauseDiskThreads() {
+        var latch = new CountDownLatch(1);
+        for (int i = 0; i < 2; i++) {
+            var _ = diskThreads.submit(() -> latch.await(30, TimeUnit.SECONDS));
+        }
+        return latch;
+    }
+
+    private DataNode(
+            Path directory,
+            LogStorage storage,
+            NetworkConfig network,
+            int port,
+            RequestMetrics metrics,
+            int sessionSlots,
+            MemoryBudget budget,
+            int eventLoops)
+            throws IOException {
+        this.memory = budget;
         Time time = new SystemTime();
-        logs = LogDirs.open(List.of(directory), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
-        loops = new EventLoops(network.eventLoops(), time);
+        logs = LogDirs.open(
+                List.of(directory),
+                storage,
+                time,
+                LogDirsConfig.defaults(random).withMemory(budget, 0),
+                LogMetrics.NONE);
+        loops = new EventLoops(eventLoops, time);
         var memory = new PooledMemory(loops.allocator());
         tails = new TailCache(memory, 32 << 20, 256 << 10);
-        partitions = new PartitionRegistry(NODE_ID, logs, () -> image, time, tails, faults);
+        partitions = new PartitionRegistry(
+                NODE_ID,
+                logs,
+                () -> image,
+                time,
+                tails,
+                faults,
+                new Replication(
+                        (partition, proposal) -> {},
+                        diskThreads,
+                        Replication.NONE.maxLagNanos(),
+                        Replication.NONE.eligibility()));
         publisher = new PartitionChangesPublisher(
                 partitions, (of, topic) -> settings.getOrDefault(topic, new TopicSettings(LogConfig.DEFAULTS, 1)));
         sessions = new FetchSessions(sessionSlots, random);

@@ -6,6 +6,8 @@ import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fetch as bytes over a socket: versions, limits, waits and sessions.
 class FetchTest {
@@ -118,6 +121,46 @@ class FetchTest {
 
     private FetchResponseData call(int version, FetchRequestData request) {
         return client.call(ApiKey.FETCH, version, request, FetchResponseData.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeBatchDoesNotStarveBehindABacklog(boolean follower) {
+        for (int i = 0; i < 3; i++) {
+            produce(0, 600);
+        }
+        produce(1, 2000);
+        int replicaId = follower ? 2 : -1;
+        for (int partition = 0; follower && partition < 2; partition++) {
+            List<Integer> none = List.of();
+            node.change(
+                    "t",
+                    partition,
+                    new PartitionRegistration(
+                            List.of(1, 2),
+                            List.of(Uuid.ZERO, Uuid.ZERO),
+                            List.of(1),
+                            none,
+                            none,
+                            none,
+                            none,
+                            1,
+                            LeaderRecoveryState.RECOVERED,
+                            1,
+                            1));
+        }
+        var first = call(
+                11,
+                fetch(0, 0, from(0, 0).setPartitionMaxBytes(1000), from(1, 0).setPartitionMaxBytes(1000))
+                        .setReplicaId(replicaId));
+        var second = call(
+                11,
+                fetch(first.sessionId(), 1, from(0, 1).setPartitionMaxBytes(1000))
+                        .setReplicaId(replicaId));
+
+        PartitionData large = second.responses().getFirst().partitions().getFirst();
+        assertThat(large.partitionIndex()).isOne();
+        assertThat(Objects.requireNonNull(large.records()).sizeInBytes()).isGreaterThan(2000);
     }
 
     /// The partitions of an answer by their number.

@@ -12,6 +12,8 @@ import io.moldau.broker.share.ShareSession;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.log.AppendOutcome;
+import io.moldau.log.BadBatches;
+import io.moldau.log.LogConfig;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.PartitionChangeRecord;
@@ -33,6 +35,7 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
@@ -174,6 +177,41 @@ class ShareFetchTest {
                                 .partitions()
                                 .getFirst()
                                 .errorCode());
+    }
+
+    /// Stores a batch unchecked, as an earlier release did, and commits it with an append.
+    private void storeBefore(ByteBuffer bad, int goodRecords) {
+        BadBatches.store(node.partition("t", 0).log(), bad);
+        produce(goodRecords);
+    }
+
+    @Test
+    void passesOverAStoredBatchThatClaimsMoreRecordsThanItHas() {
+        produce(2);
+        storeBefore(BadBatches.withCount(BadBatches.valid(Compression.GZIP, 1000), 1_000_000_000), 3);
+        assertThat(fetch("a", 0)).containsExactly("0-1 x1");
+        assertThat(fetch("a", 1, acknowledge(0, 1, 1))).containsExactly("1000000002-1000000004 x1");
+    }
+
+    @Test
+    void passesOverAnUnreadableBatchThatKeepsComingBack() {
+        storeBefore(BadBatches.withCount(BadBatches.notGzip(1000), 10), 1);
+        assertThat(fetch("a", 0)).containsExactly("0-10 x1");
+        assertThat(fetch("a", 1, acknowledge(0, 10, 2))).containsExactly("0-10 x2");
+        assertThat(fetch("a", 2, acknowledge(0, 10, 2))).containsExactly("10-10 x3");
+    }
+
+    @Test
+    void deliversABatchThatIsLargerThanOneRead() {
+        var config = LogConfig.DEFAULTS.toBuilder().maxMessageBytes(10 << 20).build();
+        node.partition("t", 0).log().updateConfig(config);
+        produce(new BatchBuilder().append(1000, null, new byte[2 << 20]).build());
+        for (int delivery = 1; delivery <= 3; delivery++) {
+            PartitionData data =
+                    only(call(delivery == 1 ? request("a", 0) : request("a", delivery - 1, acknowledge(0, 0, 2))));
+            assertThat(acquired(data)).containsExactly("0-0 x" + delivery);
+            assertThat(offsets(data)).containsExactly(0L);
+        }
     }
 
     @Test

@@ -1,0 +1,156 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.replica.RecordParts;
+import io.moldau.log.BatchReader;
+import io.moldau.log.LogSlice;
+import io.moldau.log.MemoryGate;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.FileRecords;
+import io.moldau.wire.protocol.RecordBytes;
+import io.moldau.wire.record.BatchPayload;
+import io.moldau.wire.record.Compression;
+import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import io.moldau.wire.record.RecordCursor;
+import io.moldau.wire.record.RecordScan;
+import io.moldau.wire.record.RewrittenBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Collects the records that dead letters are to carry, out of one read of their partition. It keeps no more than one
+/// batch of letters can hold, however large the stored batches are. Used once, by a thread that may wait.
+final class DeadOriginals {
+    /// About what a record costs as objects, and what the headers of its letter take at least.
+    private static final int RECORD_OVERHEAD = 200;
+
+    /// Records are collected in an array that grows by doubling.
+    private static final int COPIES = 3;
+
+    private final List<DeadRecords> dead;
+    private final BatchReader reader;
+    private final long maxBytes;
+    private final Map<Long, Record> found = new HashMap<>();
+    private long bytes;
+    private long upTo = -1;
+    private boolean full;
+
+    /// @param dead in order
+    /// @param maxMessageBytes of the dead letter topic
+    DeadOriginals(List<DeadRecords> dead, int maxMessageBytes, MemoryGate memory) {
+        this.dead = dead;
+        this.reader = new BatchReader(memory);
+        this.maxBytes = Math.min(maxMessageBytes, memory.largest() / COPIES);
+    }
+
+    /// By offset, without their headers. A record that is too large for a letter is missing.
+    Map<Long, Record> records() {
+        return found;
+    }
+
+    /// The last offset that was looked at, -1 if there is none.
+    long upTo() {
+        return upTo;
+    }
+
+    /// Takes over the reference.
+    ///
+    /// @throws MalformedMessageException if a batch cannot be read; [#upTo] is its last offset then
+    void collect(RecordBytes records) throws IOException {
+        try {
+            walk(records);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } finally {
+            release(records);
+        }
+    }
+
+    private static void release(RecordBytes records) {
+        switch (records) {
+            case RecordParts several -> several.parts().forEach(DeadOriginals::release);
+            case BufferRecords inMemory -> inMemory.release();
+            case FileRecords inFile -> inFile.release();
+            default -> {}
+        }
+    }
+
+    private void walk(RecordBytes records) throws IOException {
+        switch (records) {
+            case RecordParts several -> {
+                for (RecordBytes part : several.parts()) {
+                    walk(part);
+                }
+            }
+            case BufferRecords inMemory -> {
+                var batches = new RecordBatches(inMemory.buffer());
+                while (wantsMore() && FetchedRecords.isWhole(batches)) {
+                    collect(batches.batch(), batches.batch().payload());
+                }
+            }
+            case LogSlice slice -> {
+                int at = 0;
+                while (wantsMore() && slice.sizeInBytes() - at >= RecordBatch.HEADER_SIZE) {
+                    RecordBatch header = slice.headerAt(at);
+                    int size = header.sizeInBytes();
+                    if (size < RecordBatch.HEADER_SIZE || size > slice.sizeInBytes() - at) {
+                        return;
+                    }
+                    collect(header, slice.payloadAt(at, size));
+                    at += size;
+                }
+            }
+            default -> throw new IllegalArgumentException("cannot read records of " + records.getClass());
+        }
+    }
+
+    private boolean wantsMore() {
+        return !full && upTo < dead.getLast().last();
+    }
+
+    private void collect(RecordBatch batch, BatchPayload payload) {
+        upTo = batch.lastOffset();
+        List<DeadRecords> inBatch = DeadRecords.between(dead, batch.baseOffset(), upTo);
+        if (inBatch.isEmpty()) {
+            return;
+        }
+        long mostBytes = Math.min(maxBytes, batch.compression().cost(payload).maxOutputBytes());
+        try (reader;
+                var selected = new RewrittenBatch(batch, Compression.NONE, 0, null)) {
+            RecordScan records = reader.open(batch, payload, COPIES * mostBytes);
+            while (!full && records.next()) {
+                long offset = records.offset();
+                if (records.recordSize() <= maxBytes
+                        && inBatch.stream().anyMatch(it -> it.first() <= offset && offset <= it.last())) {
+                    select(records, selected);
+                }
+            }
+            keep(RecordBatch.at(selected.build()));
+        }
+    }
+
+    private void select(RecordScan record, RewrittenBatch selected) {
+        long cost = RECORD_OVERHEAD + (long) record.recordSize();
+        if (bytes > 0 && bytes + cost > maxBytes) {
+            full = true;
+            upTo = record.offset() - 1;
+        } else {
+            bytes += cost;
+            selected.add(record);
+        }
+    }
+
+    private void keep(RecordBatch selected) {
+        try (RecordCursor it = selected.cursor(DecompressionLimits.DEFAULT)) {
+            while (it.next()) {
+                found.put(
+                        it.offset(),
+                        new Record(it.offset(), it.timestamp(), it.sequence(), it.key(), it.value(), List.of()));
+            }
+        }
+    }
+}
