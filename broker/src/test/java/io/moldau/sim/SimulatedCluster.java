@@ -2,6 +2,7 @@ package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.channel.NodeToController;
@@ -102,6 +103,17 @@ final class SimulatedCluster {
 
     Checks checks() {
         return checks;
+    }
+
+    /// A client was refused for lack of memory, which only a [Squeeze] explains.
+    void expectSqueeze(Errors error) {
+        if (!Squeeze.isIn(seed)) {
+            fail("a client got " + error + " although memory is not short", null);
+        }
+    }
+
+    long seed() {
+        return seed;
     }
 
     /// Null unless this seed has the operator's faults.

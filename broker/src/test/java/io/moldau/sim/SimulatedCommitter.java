@@ -55,6 +55,7 @@ final class SimulatedCommitter extends SimulatedClient {
                     REQUEST_TIMED_OUT,
                     NETWORK_EXCEPTION,
                     UNKNOWN_TOPIC_OR_PARTITION -> refreshMetadata();
+            case INVALID_COMMIT_OFFSET_SIZE -> cluster().expectSqueeze(error);
             default -> cluster().fail(group + " was answered " + error, null);
         }
         later(20 + random().nextInt(150), "commit", this::act);

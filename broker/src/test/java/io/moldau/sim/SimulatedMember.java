@@ -145,6 +145,7 @@ final class SimulatedMember extends SimulatedClient {
                     UNKNOWN_TOPIC_OR_PARTITION -> refreshMetadata();
             case REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION -> forget(memberId);
             case UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID -> forget("");
+            case INVALID_COMMIT_OFFSET_SIZE, GROUP_MAX_SIZE_REACHED -> cluster().expectSqueeze(error);
             default -> cluster().fail(this + " was answered " + error, null);
         }
         later(20 + random().nextInt(200), "member", this::act);

@@ -15,6 +15,7 @@ import io.moldau.broker.coordinator.group.GroupShard;
 import io.moldau.broker.coordinator.group.GroupSurroundings;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.runtime.KeyHash;
@@ -55,11 +56,14 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Timer;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.channel.LocalNodeToController;
 import io.moldau.metadata.channel.MetadataFetchService;
@@ -350,6 +354,7 @@ final class SimulatedNode extends Machine {
         }
 
         private Broker newBroker() {
+            var budget = new MemoryBudget(256 << 20, 256 << 20);
             LogDirs logDirs;
             Uuid directoryId;
             try {
@@ -359,7 +364,16 @@ final class SimulatedNode extends Machine {
                         disk,
                         SimulatedNode.this,
                         new LogDirsConfig(
-                                1_000, 300_000, 5_000, () -> 86_400_000, 600_000, 0, 3_600_000, false, random.split()),
+                                        1_000,
+                                        300_000,
+                                        5_000,
+                                        () -> 86_400_000,
+                                        600_000,
+                                        0,
+                                        3_600_000,
+                                        false,
+                                        random.split())
+                                .withMemory(budget, ProducerMemory.DEFAULT_MIN_IDLE_MS),
                         LogMetrics.NONE);
                 logDirs.logs().forEach(log -> log.open());
                 directoryId = directoryId();
@@ -440,7 +454,9 @@ final class SimulatedNode extends Machine {
                             Scenario.GROUPS,
                             random.split(),
                             new GroupSurroundings(
-                                    cache::image, GroupSettings.fixed(45_000, 5_000, 1_000), GroupEvents.NONE)),
+                                    cache::image, GroupSettings.fixed(45_000, 5_000, 1_000), GroupEvents.NONE),
+                            new CoordinatorMemory(budget, MemoryUse.GROUPS),
+                            new CoordinatorMemory(budget, MemoryUse.OFFSETS)),
                     coordinators(partitions, new GroupRecordDecoder(), timer, background));
             var requests = new SimulatedBrokerRequests(cluster, SimulatedNode.this, cache::image);
             var verification = new TransactionVerification(
@@ -475,7 +491,8 @@ final class SimulatedNode extends Machine {
                             cache::image,
                             TransactionMetrics.NONE,
                             REQUEST_TIMEOUT_MS,
-                            Scenario.TRANSACTION_PARTITIONS));
+                            Scenario.TRANSACTION_PARTITIONS),
+                    new CoordinatorMemory(budget, MemoryUse.TRANSACTIONS));
             requests.local(
                     ApiKey.ADD_PARTITIONS_TO_TXN,
                     (request, version, reply) -> transactions.addPartitions(
@@ -543,6 +560,17 @@ final class SimulatedNode extends Machine {
                             500,
                             500,
                             TimeUnit.MILLISECONDS);
+            if (Squeeze.isIn(cluster.seed())) {
+                var squeeze = new Squeeze(budget, random.split());
+                squeeze.next(true);
+                thread("squeeze")
+                        .scheduleWithFixedDelay(
+                                () -> squeeze.next(
+                                        cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(scenario.faultSeconds())),
+                                300,
+                                300,
+                                TimeUnit.MILLISECONDS);
+            }
             if (scenario.compacts()) {
                 compact(logDirs);
             }

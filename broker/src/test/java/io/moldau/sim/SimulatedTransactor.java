@@ -231,6 +231,10 @@ final class SimulatedTransactor extends SimulatedClient {
                 step = new Step.End(false);
                 again();
             }
+            case INVALID_COMMIT_OFFSET_SIZE -> {
+                cluster().expectSqueeze(error);
+                again();
+            }
             default -> cluster().fail(what + " of " + transaction + " by " + this + " was answered " + error, null);
         }
     }

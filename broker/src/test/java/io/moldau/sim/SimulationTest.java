@@ -56,6 +56,11 @@ class SimulationTest {
         assertHold(Operator.FIRST_SEED, Long.getLong("moldau.operator.seeds", OPERATOR_SEEDS));
     }
 
+    @Test
+    void everySeedWithFullMemoryHolds() throws Exception {
+        assertHold(Squeeze.FIRST_SEED, Long.getLong("moldau.squeeze.seeds", LONG ? 100 : 3));
+    }
+
     private void assertHold(long first, long count) throws Exception {
         var next = new AtomicLong(first);
         long end = first + count;

@@ -53,7 +53,7 @@ public final class LogMaintenance {
     /// Does what is due.
     public void runOnce(long nowMs) {
         dirs.recovery().report();
-        producerEviction.runOnce(nowMs);
+        producerEviction.runOnce(TimeUnit.NANOSECONDS.toMillis(time.nanoseconds()));
         attempt(dirs::flushRolled);
         for (var log : dirs.watchedLogs()) {
             if (log.flushIsDue(nowMs)) {

@@ -23,11 +23,13 @@ final class ProducerEviction {
     ProducerEviction(ProducerMemory memory, Supplier<Collection<PartitionLog>> logs) {
         this.memory = memory;
         this.logs = logs;
+        this.lastPassMs = memory.coarseNowMs() - PAUSE_MS;
     }
 
+    /// @param nowMs by the monotonic clock
     void runOnce(long nowMs) {
         memory.tick(nowMs);
-        if (!memory.isShort() || (Math.abs(nowMs - lastPassMs) < PAUSE_MS && !memory.isExceeded())) {
+        if (!memory.isShort() || (nowMs - lastPassMs < PAUSE_MS && !memory.isExceeded())) {
             return;
         }
         lastPassMs = nowMs;

@@ -32,7 +32,7 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
     long lastTimestamp = RecordBatch.NO_TIMESTAMP;
     long currentTxnFirstOffset = NO_TRANSACTION;
 
-    /// When this node appended its last batch; the batch's own time if the entry was loaded.
+    /// When this node appended its last batch, by the monotonic clock; the batch's own time while the log is loaded.
     long seenMs;
 
     // The newest batch. Most producers that fill a heap never write a second one to the partition.

@@ -25,6 +25,7 @@ public final class ProducerMemory {
     private final long minIdleMs;
     private volatile long coarseNowMs;
 
+    /// @param nowMs by the monotonic clock
     public ProducerMemory(MemoryShare share, long minIdleMs, long nowMs) {
         this.share = share;
         this.minIdleMs = minIdleMs;
@@ -40,7 +41,7 @@ public final class ProducerMemory {
         return share;
     }
 
-    /// The time of the last [#tick]: exact enough for idleness, and an append reads no clock for it.
+    /// The monotonic time of the last [#tick]: a step of the wall clock must not make active producers look idle.
     public long coarseNowMs() {
         return coarseNowMs;
     }
@@ -87,13 +88,14 @@ public final class ProducerMemory {
     /// Makes states that are being loaded, and are not counted in the share yet, fit beside those of the other logs.
     /// Snapshots and segments still name producers that were evicted since.
     ///
+    /// @param nowMs by the wall clock
     /// @return the size of the states at which to call this again
     public long fitLoading(ProducerStates states, long nowMs) {
         long free = percent(EVICT_PERCENT) - share.used();
         if (states.bytes() <= free) {
             return free;
         }
-        share.countEvictions(states.evictIdle(nowMs, minIdleMs));
+        share.countEvictions(states.evictLoadedIdle(nowMs, minIdleMs));
         long most = Math.max(LEAST_LOADED_BYTES, percent(HARD_PERCENT) - share.used());
         if (states.bytes() > most) {
             share.countEvictions(states.evictOldest(most * 3 / 4));

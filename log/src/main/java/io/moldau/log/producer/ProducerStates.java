@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// Pure: opens no file, asks no clock. Mutable; whoever holds the log's append lock owns it.
 public final class ProducerStates {
 
+    /// The only sign of a loaded producer's idleness is a time from its own clock, compared with this node's. Either
+    /// may
+    /// be wrong, so that many latest writers of a log count as active whatever the clocks say.
+    private static final int LATEST_WRITERS = 64;
+
     private final ProducerTable producers = new ProducerTable();
     // First offset of each open transaction, to its producer.
     private final TreeMap<Long, Long> ongoing = new TreeMap<>();
@@ -179,6 +184,8 @@ public final class ProducerStates {
     }
 
     /// The same for a batch that is appended now. Its own time is the client's, and says nothing about idleness.
+    ///
+    /// @param nowMs by the monotonic clock
     public @Nullable CompletedTransaction append(RecordBatch batch, @Nullable EndTransactionMarker marker, long nowMs) {
         var entry = producers.getOrAdd(batch.producerId());
         entry.seenMs = nowMs;
@@ -274,9 +281,21 @@ public final class ProducerStates {
         return producers.removeOldest(mostBytes);
     }
 
-    /// Says that no producer was seen later than now, whatever the times in loaded batches claim.
-    public void loadedAt(long nowMs) {
-        producers.values().forEach(entry -> entry.seenMs = Math.min(entry.seenMs, nowMs));
+    /// While loading: forgets producers whose last batch has a time that long ago, except for the latest writers.
+    ///
+    /// @return how many
+    int evictLoadedIdle(long wallMs, long idleMs) {
+        long latest = producers.offsetOfLatest(LATEST_WRITERS);
+        return producers.removeIf(entry -> ProducerTable.lastOffset(entry) < latest && wallMs - entry.seenMs >= idleMs);
+    }
+
+    /// Loading is done: from here on idleness is measured by the monotonic clock.
+    public void loadedAt(long wallMs, long monotonicMs) {
+        long latest = producers.offsetOfLatest(LATEST_WRITERS);
+        for (var entry : producers.values()) {
+            entry.seenMs =
+                    monotonicMs - (ProducerTable.lastOffset(entry) < latest ? Math.max(0, wallMs - entry.seenMs) : 0);
+        }
     }
 
     public boolean knows(long producerId) {

@@ -1,6 +1,5 @@
 package io.moldau.log.producer;
 
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,21 +73,31 @@ final class ProducerTable {
     ///
     /// @return how many
     int removeOldest(long mostBytes) {
-        long[] offsets = entries.values().stream()
-                .filter(ProducerTable::isRemovable)
-                .mapToLong(ProducerTable::lastOffset)
-                .toArray();
+        long[] offsets = sortedOffsets();
         int excess =
                 (int) Math.min(offsets.length, Math.ceilDiv((bytes - mostBytes) * entries.size(), Math.max(1, bytes)));
         if (excess <= 0) {
             return 0;
         }
-        Arrays.sort(offsets);
         long last = offsets[excess - 1];
         return removeIf(entry -> lastOffset(entry) <= last);
     }
 
-    private static long lastOffset(ProducerEntry entry) {
+    private long[] sortedOffsets() {
+        return entries.values().stream()
+                .filter(ProducerTable::isRemovable)
+                .mapToLong(ProducerTable::lastOffset)
+                .sorted()
+                .toArray();
+    }
+
+    /// The offset from which on the last batches are those of that many latest writers.
+    long offsetOfLatest(int writers) {
+        long[] offsets = entries.size() <= writers ? new long[0] : sortedOffsets();
+        return offsets.length <= writers ? Long.MIN_VALUE : offsets[offsets.length - writers];
+    }
+
+    static long lastOffset(ProducerEntry entry) {
         return entry.batchCount() == 0 ? -1 : entry.lastOffset(entry.batchCount() - 1);
     }
 

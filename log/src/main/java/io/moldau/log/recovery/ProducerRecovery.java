@@ -161,7 +161,7 @@ public final class ProducerRecovery {
             }
             removeStray();
             memory.fitLoading(states, nowMs);
-            states.loadedAt(nowMs);
+            states.loadedAt(nowMs, memory.coarseNowMs());
             return states;
         }
     }

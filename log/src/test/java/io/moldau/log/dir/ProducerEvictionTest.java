@@ -89,6 +89,17 @@ class ProducerEvictionTest {
     }
 
     @Test
+    void aStepOfTheWallClockEvictsNobody() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            for (int id = 1; id <= 500; id++) {
+                append(log(dirs, 0), id, 0, false);
+            }
+            dirs.runMaintenance(time.milliseconds() + 10 * MIN_IDLE_MS);
+            assertThat(log(dirs, 0).producerCount()).isEqualTo(500);
+        }
+    }
+
+    @Test
     void theLongestIdleGoFirst() throws IOException {
         try (var dirs = open(SMALL_HEAP)) {
             for (int id = 1; id <= 500; id++) {
