@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestMetrics.Closed;
+import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.common.os.DescriptorBudget.Use;
 import io.moldau.log.storage.OpenFiles;
@@ -11,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the connections of one listener against the process's file descriptors, from the moment they are accepted.
+/// Counts the connections of one listener against the process's file descriptors and the node's heap, from the moment
+/// they are accepted.
 ///
 /// When clients have used up their share, a few more connections are accepted on the share of nodes, and closed unless
 /// their first request is a node's ([NodeProbation]). Nodes and clients may use the same listener and the same address,
@@ -22,13 +24,20 @@ final class ConnectionDescriptors {
 
     private static final AttributeKey<Boolean> ON_PROBATION = AttributeKey.valueOf("moldau.onProbation");
 
+    /// The heap of a connection between its requests.
+    private static final int CONNECTION_BYTES = 3000;
+
+    private static final int LEAST_OF_NODES = 256;
+
     private final String listener;
+    private final MemoryShare memory;
     private final OpenFiles files;
     private final DescriptorBudget budget;
     private final RequestMetrics metrics;
     private final AtomicInteger onProbation = new AtomicInteger();
 
-    ConnectionDescriptors(String listener, OpenFiles files, RequestMetrics metrics) {
+    ConnectionDescriptors(String listener, OpenFiles files, MemoryShare memory, RequestMetrics metrics) {
+        this.memory = memory;
         this.listener = listener;
         this.files = files;
         this.budget = files.budget();
@@ -39,12 +48,21 @@ final class ConnectionDescriptors {
     ///
     /// @return false if the connection has to be closed at once
     boolean admit(Channel connection) {
-        if (files.tryAcquireForClient()) {
-            connection.closeFuture().addListener(_ -> budget.release(Use.CLIENTS));
+        if (memory.fits(CONNECTION_BYTES) && files.tryAcquireForClient()) {
+            memory.reserve(CONNECTION_BYTES);
+            connection.closeFuture().addListener(_ -> {
+                memory.release(CONNECTION_BYTES);
+                budget.release(Use.CLIENTS);
+            });
             return true;
         }
+        // Their heap is not counted, so their number follows it.
+        long mostOfNodes =
+                Math.min(budget.limit(Use.NODES), Math.max(LEAST_OF_NODES, memory.limit() / CONNECTION_BYTES / 4));
         // A part of the share only, so that a flood at one listener leaves the others usable.
-        if (onProbation.get() < budget.limit(Use.NODES) / 4 && budget.tryAcquire(Use.NODES)) {
+        if (onProbation.get() < mostOfNodes / 4
+                && budget.used(Use.NODES) < mostOfNodes
+                && budget.tryAcquire(Use.NODES)) {
             onProbation.incrementAndGet();
             connection.attr(ON_PROBATION).set(true);
             connection.closeFuture().addListener(_ -> {
@@ -71,6 +89,11 @@ final class ConnectionDescriptors {
     }
 
     private void countRefusal() {
+        if (!memory.fits(CONNECTION_BYTES)) {
+            memory.refuse();
+            metrics.connectionDropped(listener, Closed.MEMORY);
+            return;
+        }
         budget.countRefusal(Use.CLIENTS);
         metrics.connectionDropped(listener, Closed.FILE_DESCRIPTORS);
         long refusals = budget.refusals(Use.CLIENTS);

@@ -165,7 +165,8 @@ public final class NettyServer implements AutoCloseable {
 
     private synchronized InetSocketAddress bind(ListenerConfig listener, boolean accepting) throws IOException {
         Supplier<ListenerLimits> limitsNow = () -> limits.apply(listener);
-        var descriptors = new ConnectionDescriptors(listener.name(), files, shared.metrics());
+        var descriptors =
+                new ConnectionDescriptors(listener.name(), files, shared.memory().connections, shared.metrics());
         var bootstrap = new ServerBootstrap()
                 .group(loops.group())
                 .channel(loops.serverChannelType())

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,6 +19,7 @@ public final class NetworkMemory {
     final Pools nodes;
     final RequestMemory unauthenticated;
     final UnsentMemory unsent;
+    final MemoryShare connections;
     final long largestFrameBytes;
     private final AtomicLong warnedInSecond = new AtomicLong(Long.MIN_VALUE);
 
@@ -31,6 +33,7 @@ public final class NetworkMemory {
                 new RequestMemory(budget.share(MemoryUse.DECODED_NODE_REQUESTS)));
         this.unauthenticated = new RequestMemory(clients.frames().limit() / UNAUTHENTICATED_PART);
         this.unsent = new UnsentMemory(budget.share(MemoryUse.RESPONSES), usedDirectBytes, budget.directBytes());
+        this.connections = budget.share(MemoryUse.CONNECTIONS);
         this.largestFrameBytes = largestFrameBytes(budget);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.RequestMetrics;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.log.storage.OpenFiles;
 import io.moldau.metadata.image.ClientQuotasImage;
@@ -38,7 +40,8 @@ class AcceptRateTest {
                         rates,
                         RequestMetrics.NONE,
                         time,
-                        new ConnectionDescriptors("L", files, RequestMetrics.NONE)),
+                        new ConnectionDescriptors(
+                                "L", files, MemoryShare.unlimited(MemoryUse.CONNECTIONS), RequestMetrics.NONE)),
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object message) {

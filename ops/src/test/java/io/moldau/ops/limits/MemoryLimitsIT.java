@@ -13,6 +13,7 @@ import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -183,6 +184,51 @@ class MemoryLimitsIT {
         return Stream.of(SMALL_HEAP, Map.of());
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void connectionsAreRefusedBeforeTheHeapIsFull() throws IOException {
+        try (var node = new StrainedNode(SMALL_HEAP, folder)) {
+            long before = node.liveHeapBytes();
+            List<RawClient> clients = new ArrayList<>();
+            try {
+                while (connect(node, clients)) {
+                    assertThat(clients).hasSizeLessThan(10_000);
+                }
+                int limit = clients.size();
+                long bytesEach = (node.liveHeapBytes() - before) / limit;
+                for (int i = limit; i < 10 * limit; i++) {
+                    connect(node, clients);
+                }
+                assertThat(clients).hasSizeLessThan(limit + 10);
+                assertThat(clients.getFirst()
+                                .call(
+                                        ApiKey.API_VERSIONS,
+                                        0,
+                                        new ApiVersionsRequestData(),
+                                        ApiVersionsResponseData.class)
+                                .errorCode())
+                        .isZero();
+                System.out.printf("%nROW | connections | 64m | %,d bytes | limit %,d |%n", bytesEach, limit);
+            } finally {
+                clients.forEach(RawClient::close);
+            }
+            StrainedNode.await("a free place", () -> connect(node, clients));
+            clients.forEach(RawClient::close);
+        }
+    }
+
+    /// @return false if the node closed the connection
+    private static boolean connect(StrainedNode node, List<RawClient> served) {
+        var client = node.connect();
+        try {
+            client.call(ApiKey.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
+            return served.add(client);
+        } catch (UncheckedIOException refused) {
+            client.close();
+            return false;
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("machines")
     void manyProcessorsServeManyConnections(Map<String, String> environment) {
@@ -190,15 +236,7 @@ class MemoryLimitsIT {
             List<RawClient> clients = new ArrayList<>();
             try {
                 for (int i = 0; i < 300; i++) {
-                    clients.add(node.connect());
-                    assertThat(clients.getLast()
-                                    .call(
-                                            ApiKey.API_VERSIONS,
-                                            0,
-                                            new ApiVersionsRequestData(),
-                                            ApiVersionsResponseData.class)
-                                    .errorCode())
-                            .isZero();
+                    assertThat(connect(node, clients)).as("connection %d", i).isTrue();
                 }
             } finally {
                 clients.forEach(RawClient::close);

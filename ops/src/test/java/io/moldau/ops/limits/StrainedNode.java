@@ -12,6 +12,7 @@ import io.moldau.wire.message.InitProducerIdResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,8 +57,8 @@ final class StrainedNode implements AutoCloseable {
 
     RawClient connect() {
         String bootstrap = process.bootstrap();
-        return new RawClient(
-                new InetSocketAddress("127.0.0.1", Integer.parseInt(bootstrap.substring(bootstrap.indexOf(':') + 1))));
+        return new RawClient(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), Integer.parseInt(bootstrap.substring(bootstrap.indexOf(':') + 1))));
     }
 
     /// With ids that fall on every shard, so that all of them have loaded afterwards.

@@ -3,6 +3,8 @@ package io.moldau.broker.api.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,22 @@ class FetchSessionsTest {
         assertThat(a.id()).isPositive().isNotEqualTo(b.id());
         assertThat(a.epoch()).isEqualTo(1);
         assertThat(sessions.get(a.id())).isSameAs(a);
+    }
+
+    @Test
+    void sessionsStayWithinTheirShareAndFollowersHaveMore() {
+        var share = new MemoryShare(MemoryUse.SESSIONS, 30_000);
+        var bounded = new FetchSessions(1000, new Random(1), share);
+        FetchSession first = session(100, false, 0);
+        assertThat(bounded.admit(first, 0)).isTrue();
+        assertThat(bounded.admit(session(100, false, 0), 0)).isFalse();
+        FetchSession follower = session(100, true, 0);
+        assertThat(bounded.admit(follower, 0)).isTrue();
+
+        assertThat(bounded.resized(first, first.bytes() + 1)).isFalse();
+        assertThat(first.isClosed()).isTrue();
+        bounded.remove(follower.id());
+        assertThat(share.used()).isZero();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator.group;
 
 import io.moldau.broker.coordinator.group.consumer.TopicRegexes;
 import io.moldau.broker.coordinator.runtime.Completion;
+import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Effect;
@@ -142,6 +143,13 @@ final class GroupHarness {
                 rebalances::add);
         this.shard = new GroupShard(config, random.split(), surroundings);
         shard.timeline().writeAt(sequence);
+    }
+
+    /// Begins again with a shard that counts its state there.
+    GroupHarness within(CoordinatorMemory groups, CoordinatorMemory offsets) {
+        shard = new GroupShard(config, random.split(), surroundings, groups, offsets);
+        shard.timeline().writeAt(sequence);
+        return this;
     }
 
     /// Of which kind the groups were that divided their partitions anew, in order.
@@ -311,6 +319,11 @@ final class GroupHarness {
     // ---- the shell's part ----
 
     void run(CoordinatorResult result) {
+        carryOut(result);
+        shard.settle();
+    }
+
+    private void carryOut(CoordinatorResult result) {
         for (var effect : result.effects()) {
             switch (effect) {
                 case Effect.Answer<?> answer -> deliver(answer);

@@ -6,7 +6,7 @@ public enum Claim {
     /// A new group, transactional id or partition: admitted within its share.
     NEW(0),
     /// One that exists gets larger, as by a member or an offset.
-    GROWTH(45),
+    GROWTH(48),
     /// One that exists goes on working, which may make it larger.
     UPKEEP(55);
 

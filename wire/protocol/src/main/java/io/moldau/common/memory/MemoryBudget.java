@@ -14,7 +14,7 @@ public final class MemoryBudget {
     private static final long BASE_BYTES = 16L << 20;
 
     /// One cluster has many partitions and another many groups: any kind of state may take what the others leave.
-    private static final int STATE_POOL_PERCENT = 22;
+    private static final int STATE_POOL_PERCENT = 20;
 
     private final long heapBytes;
     private final long directBytes;

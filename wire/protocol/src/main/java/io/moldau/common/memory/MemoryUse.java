@@ -5,12 +5,15 @@ import java.util.Locale;
 /// What clients can make a node hold in memory, and the percentage that is set aside for it.
 public enum MemoryUse {
     PRODUCER_STATES(Area.HEAP, 12),
-    PARTITIONS(Area.STATE, 3),
+    /// The metadata, and this node's replicas with their active segments.
+    PARTITIONS(Area.STATE, 8),
+    /// The segments before the active ones.
+    SEGMENTS(Area.STATE, 2),
     /// Groups of every protocol with their members, and the stored state of share groups.
     GROUPS(Area.STATE, 3),
     OFFSETS(Area.STATE, 3),
-    TRANSACTIONS(Area.STATE, 3),
-    CONNECTIONS(Area.STATE, 2),
+    TRANSACTIONS(Area.STATE, 2),
+    CONNECTIONS(Area.STATE, 4),
     /// Fetch sessions and share sessions.
     SESSIONS(Area.HEAP, 4),
     /// The objects that open requests were decoded to, and those of their responses.
