@@ -278,7 +278,7 @@ groups:
           summary: "The heap of {{ $labels.instance }} is full"
           description: "It collects garbage all the time. Give it more with `MOLDAU_HEAP`."
       - alert: MoldauMemoryShareFilling
-        expr: "moldau_memory_share_used_bytes{share=~\"producer_states|partitions|groups|offsets|transactions|connections|sessions\"} / moldau_memory_share_limit_bytes > 0.85"
+        expr: "moldau_memory_share_used_bytes{share=~\"producer_states|partitions|segments|groups|offsets|transactions|connections|sessions\"} / moldau_memory_share_limit_bytes > 0.85"
         for: 1m
         labels:
           severity: warning

@@ -78,7 +78,7 @@ final class MemoryUpkeep implements AutoCloseable {
             if (fresh > 0) {
                 loggedRefusals.put(share.use(), refusals);
                 LOG.warn(
-                        "Requests were refused for lack of memory. Remove what is no longer needed, or restart the node with a"
+                        "A share of memory is used up, and growth was refused. Remove what is no longer needed, or restart the node with a"
                                 + " larger MOLDAU_HEAP share={} refused={} usedBytes={} limitBytes={}",
                         share.use().label(),
                         fresh,

@@ -563,7 +563,7 @@ final class SimulatedNode extends Machine {
             if (Squeeze.isIn(cluster.seed())) {
                 var squeeze = new Squeeze(budget, random.split());
                 squeeze.next(true);
-                thread("squeeze")
+                var _ = thread("squeeze")
                         .scheduleWithFixedDelay(
                                 () -> squeeze.next(
                                         cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(scenario.faultSeconds())),

@@ -35,7 +35,10 @@ final class ActiveSegment {
     LogSegment forBatches(int size, long maxTimestamp, long firstOffset, long lastOffset, long nowMs)
             throws IOException {
         var active = current();
-        if (settings.rollPolicy().mustRoll(active, size, maxTimestamp, lastOffset, nowMs)) {
+        if (settings.rollPolicy().mustRoll(active, size, maxTimestamp, lastOffset, nowMs)
+                && !(active.canHold(lastOffset)
+                        && size <= Integer.MAX_VALUE - active.sizeInBytes()
+                        && environment.segmentMemory().defersRoll(active))) {
             // A follower may be given offsets far beyond its end; the new segment must be able to hold them.
             long end = content.state().view().logEndOffset();
             return roll(active.canHold(lastOffset) ? end : firstOffset, nowMs);

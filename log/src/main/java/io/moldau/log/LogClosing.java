@@ -52,6 +52,7 @@ final class LogClosing {
             var summary = content.state().open() ? closeFiles() : saver.summary();
             home.retire();
             producers.noteCount();
+            content.countSegments();
             return summary;
         } catch (IOException e) {
             throw home.failed(e);
@@ -96,6 +97,7 @@ final class LogClosing {
     private void retire() {
         home.retire();
         producers.noteCount();
+        content.countSegments();
         for (var segment : content.state().segments()) {
             segment.release();
         }

@@ -23,6 +23,8 @@ final class LogContent {
     private static final LogSegment[] NO_SEGMENTS = new LogSegment[0];
 
     private final ReentrantLock lock = new ReentrantLock();
+    private int countedSegments;
+
     /// Held by whoever moves the log's start or writes it to the journal. Taken before the append lock and kept
     /// over an fsync, for which that one is released. Appends and reads never take it.
     final Object startLock = new Object();
@@ -236,6 +238,14 @@ final class LogContent {
                 sizeInBytes,
                 active == null ? logStartOffset : active.baseOffset());
         state = new LogState(view, segments, active == null ? 0 : active.sizeInBytes(), true);
+        countSegments();
+    }
+
+    /// Brings the node's memory budget up to date, also when the log has ended.
+    void countSegments() {
+        int segments = home.isRetired() ? 0 : state.segments().length;
+        environment.segmentMemory().changed(countedSegments, segments);
+        countedSegments = segments;
     }
 
     /// Other segments hold the same records.

@@ -1,8 +1,11 @@
 package io.moldau.log;
 
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.Time;
 import io.moldau.log.producer.ProducerMemory;
+import io.moldau.log.segment.SegmentMemory;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.ScratchBuffers;
 import java.util.function.IntSupplier;
@@ -26,7 +29,8 @@ public record LogEnvironment(
         IntSupplier producerIdExpirationMs,
         WatchList watchList,
         ProducerMemory producerMemory,
-        RecordMemory recordMemory) {
+        RecordMemory recordMemory,
+        SegmentMemory segmentMemory) {
 
     /// Without bounds on memory.
     public LogEnvironment(
@@ -50,6 +54,7 @@ public record LogEnvironment(
                 producerIdExpirationMs,
                 watchList,
                 ProducerMemory.unlimited(),
-                RecordMemory.of(MemoryBudget.unlimited()));
+                RecordMemory.of(MemoryBudget.unlimited()),
+                new SegmentMemory(MemoryShare.unlimited(MemoryUse.SEGMENTS)));
     }
 }

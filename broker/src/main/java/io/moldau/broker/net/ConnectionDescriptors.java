@@ -90,7 +90,7 @@ final class ConnectionDescriptors {
 
     private void countRefusal() {
         if (!memory.fits(CONNECTION_BYTES)) {
-            memory.refuse();
+            memory.countRefusal();
             metrics.connectionDropped(listener, Closed.MEMORY);
             return;
         }

@@ -688,7 +688,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             try {
                 bytes = responses().add(request, response);
             } catch (ResponseEncoder.TooLarge | OutOfDirectMemoryError e) {
-                shared.memory().unsent.share().refuse();
+                shared.memory().unsent.share().countRefusal();
                 drop(
                         Closed.MEMORY,
                         "the response of " + api + " does not fit into direct memory (" + e.getMessage()

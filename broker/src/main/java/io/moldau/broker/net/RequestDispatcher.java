@@ -188,7 +188,7 @@ final class RequestDispatcher {
 
     /// With an error where the API's response has a place for one; otherwise only by closing the connection.
     private @Nullable Refusal refuseAsTooLarge(ApiKey api, short apiVersion, int correlationId, long receivedNanos) {
-        memory.decoded().share().refuse();
+        memory.decoded().share().countRefusal();
         String reason = "The " + api + " request needs more than the " + memory.largestDecodedBytes()
                 + " bytes of heap that this node has for one request. Name fewer items in each request, or restart"
                 + " the node with a larger MOLDAU_HEAP.";

@@ -15,6 +15,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.RecordMemory;
 import io.moldau.log.WatchList;
 import io.moldau.log.producer.ProducerMemory;
+import io.moldau.log.segment.SegmentMemory;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
@@ -159,8 +160,9 @@ public final class LogDirs implements AutoCloseable {
                 new ProducerMemory(
                         config.memory().share(MemoryUse.PRODUCER_STATES),
                         config.producerMinIdleMs(),
-                        time.milliseconds()),
-                RecordMemory.of(config.memory()));
+                        TimeUnit.NANOSECONDS.toMillis(time.nanoseconds())),
+                RecordMemory.of(config.memory()),
+                new SegmentMemory(config.memory().share(MemoryUse.SEGMENTS)));
         var dirs = new LogDirs(environment, config);
         IOException failure = null;
         for (var path : directories) {

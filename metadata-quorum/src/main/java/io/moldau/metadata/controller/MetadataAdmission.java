@@ -54,7 +54,7 @@ final class MetadataAdmission {
             after = estimate.plus(added);
             String refusal = refusal(image, added, after);
             if (refusal != null && !createsOnlyInternalTopics(result.records())) {
-                own.refuse();
+                own.countRefusal();
                 throw new ApiException(Errors.POLICY_VIOLATION, refusal);
             }
         }

@@ -2,6 +2,7 @@ package io.moldau.ops.limits;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.common.Errors;
+import io.moldau.ops.chaos.cluster.Await;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
 import io.moldau.wire.message.ConsumerGroupHeartbeatResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -22,6 +23,7 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.BatchBuilder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -54,6 +56,24 @@ enum Growth {
             }
             fill(client, topic, 250);
             return new Step(250, 250);
+        }
+    },
+    SEGMENTS("segments (`segment.ms=1`)") {
+        @Override
+        Step add(RawClient client, int step) {
+            if (step == 0) {
+                create(
+                        client,
+                        ROLLING,
+                        ROLLING_PARTITIONS,
+                        new CreateTopicsRequestData.CreatableTopicConfig()
+                                .setName("segment.ms")
+                                .setValue("1"));
+            }
+            // The time of a record counts for the age of a segment.
+            Await.pass(Duration.ofMillis(2));
+            fill(client, ROLLING, ROLLING_PARTITIONS);
+            return new Step(ROLLING_PARTITIONS, 0);
         }
     },
     SETTINGS("settings of groups, one each") {
@@ -169,6 +189,9 @@ enum Growth {
 
     static final int PARTITIONS_OF_TOPIC = 100;
 
+    static final String ROLLING = "rolling";
+    private static final int ROLLING_PARTITIONS = 100;
+
     /// How many were asked for in one step, and how many of them the node accepted.
     record Step(int tried, int accepted) {}
 
@@ -202,12 +225,14 @@ enum Growth {
                         .sum());
     }
 
-    static short create(RawClient client, String topic, int partitions) {
+    static short create(
+            RawClient client, String topic, int partitions, CreateTopicsRequestData.CreatableTopicConfig... settings) {
         var request = new CreateTopicsRequestData()
                 .setTimeoutMs(20_000)
                 .setTopics(List.of(new CreateTopicsRequestData.CreatableTopic()
                         .setName(topic)
                         .setNumPartitions(partitions)
+                        .setConfigs(List.of(settings))
                         .setReplicationFactor((short) 1)));
         return client.call(ApiKey.CREATE_TOPICS, 7, request, CreateTopicsResponseData.class)
                 .topics()

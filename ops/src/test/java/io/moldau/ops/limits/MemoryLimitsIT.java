@@ -14,6 +14,7 @@ import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -117,7 +118,7 @@ class MemoryLimitsIT {
         String only = System.getProperty("moldau.limits.only", ".*");
         return Stream.of(heaps.split(","))
                 .flatMap(heap -> Stream.of(Growth.values())
-                        .filter(it -> it.name().matches(only))
+                        .filter(it -> it != Growth.SEGMENTS && it.name().matches(only))
                         .map(growth -> Arguments.of(growth, heap)));
     }
 
@@ -152,6 +153,33 @@ class MemoryLimitsIT {
             if (growth == Growth.PRODUCER_STATES) {
                 assertThat(bytesEach).isLessThanOrEqualTo(150);
             }
+        }
+    }
+
+    /// Records are never refused for it: segments grow instead.
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void aSegmentForEachBatchEndsAtTheShare() throws IOException {
+        try (var node = new StrainedNode(SMALL_HEAP, folder);
+                var client = node.connect()) {
+            var progress = new Progress();
+            progress.step(Growth.SEGMENTS, client);
+            long before = node.liveHeapBytes();
+            while (progress.tried < 70_000) {
+                progress.step(Growth.SEGMENTS, client);
+            }
+            long segments;
+            try (var files = Files.walk(folder)) {
+                segments = files.map(Path::toString)
+                        .filter(name -> name.contains(Growth.ROLLING) && name.endsWith(".log"))
+                        .count();
+            }
+            assertThat(segments).isBetween(1000L, 7000L);
+            System.out.printf(
+                    "%nROW | segments | 64m | %,d bytes | limit %,d |%n",
+                    (node.liveHeapBytes() - before) / segments, segments);
+            node.killAndStart();
+            node.serveQuietClient();
         }
     }
 

@@ -48,7 +48,7 @@ public final class FetchSessions {
                 evicted = evictable(session, nowNanos);
                 if (evicted == null || !fits(session, bytes - evicted.countedBytes)) {
                     if (lacksMemory) {
-                        memory.refuse();
+                        memory.countRefusal();
                     }
                     return false;
                 }

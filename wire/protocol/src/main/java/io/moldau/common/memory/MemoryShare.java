@@ -79,9 +79,14 @@ public final class MemoryShare {
     ///
     /// @return the cause and the remedy, for the client or the log
     public String refuse() {
-        refusals.incrementAndGet();
+        countRefusal();
         return "The node's memory for " + use.label().replace('_', ' ') + " is used up (" + used() + " of " + limit()
                 + " bytes). Remove what is no longer needed, or restart the node with a larger MOLDAU_HEAP.";
+    }
+
+    /// Counts a refusal that nobody is given a message for.
+    public void countRefusal() {
+        refusals.incrementAndGet();
     }
 
     public void countEvictions(long count) {
