@@ -37,6 +37,7 @@ final class Actor {
     final String topic;
     private final Map<String, Uuid> topicIds;
     private final Map<String, Object> known = new HashMap<>();
+    private String chosenMemberId = new Uuid(7, 1).toString();
 
     /// @param topicIds shared by all actors; has an entry for each topic that they may use
     Actor(String group, String transactionalId, String topic, Map<String, Uuid> topicIds) {
@@ -44,6 +45,18 @@ final class Actor {
         this.transactionalId = transactionalId;
         this.topic = topic;
         this.topicIds = topicIds;
+    }
+
+    /// Another member of the same group, which also competes for the same transactional id.
+    Actor rival() {
+        var rival = new Actor(group, transactionalId, topic, topicIds);
+        rival.chosenMemberId = new Uuid(7, 2).toString();
+        return rival;
+    }
+
+    /// For the protocols in which a member chooses its own id.
+    String chosenMemberId() {
+        return chosenMemberId;
     }
 
     Uuid topicId() {

@@ -91,7 +91,18 @@ final class Calls {
     }
 
     static Errors set(RawClient client, ConfigResource resource, String key, String value) throws IOException {
+        return alter(client, resource, key, value, false);
+    }
+
+    static boolean accepts(RawClient client, ConfigResource resource, String key, String value) throws IOException {
+        return alter(client, resource, key, value, true) == Errors.NONE;
+    }
+
+    private static Errors alter(
+            RawClient client, ConfigResource resource, String key, String value, boolean validateOnly)
+            throws IOException {
         var request = new IncrementalAlterConfigsRequestData()
+                .setValidateOnly(validateOnly)
                 .setResources(List.of(new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                         .setResourceType(resource.type().code())
                         .setResourceName(resource.name())

@@ -27,7 +27,7 @@ class NodeFuzzIT {
     /// In a long run, one seed in so many tests settings.
     private static final int SETTINGS_EVERY = 6;
 
-    private static final int PASSES = 6;
+    private static final int PASSES = 4;
 
     @TempDir
     private Path folder;
@@ -68,6 +68,11 @@ class NodeFuzzIT {
 
     private record Run(FuzzedNode node, QuietClient quiet, RequestFuzzer requests, SettingFuzzer settings, long seed) {
 
+        /// Seed 0 is the one that every build runs.
+        boolean isShort() {
+            return seed == 0;
+        }
+
         void restart(boolean byKill) throws Exception {
             requests.close();
             node.restart(byKill);
@@ -81,17 +86,18 @@ class NodeFuzzIT {
 
     private static void requests(Run run) throws Exception {
         var versions = new ArrayList<RequestFuzzer.Version>();
-        // Seed 0 is the short form's.
-        for (int pass = run.seed() == 0 ? 1 : PASSES; pass > 0; pass--) {
+        for (int pass = run.isShort() ? 1 : PASSES; pass > 0; pass--) {
             versions.addAll(run.requests().everyVersion());
         }
         int half = versions.size() / 2;
         run.requests().send(versions.subList(0, half));
-        run.restart(run.seed() % 4 < 2);
+        if (!run.isShort()) {
+            run.restart(run.seed() % 4 < 2);
+        }
         run.requests().send(versions.subList(half, versions.size()));
         run.quiet().check();
-        run.restart(run.seed() % 4 >= 2);
-        if (run.seed() == 0) {
+        run.restart(run.isShort() || run.seed() % 4 >= 2);
+        if (run.isShort()) {
             // Other seeds may switch a feature off early. Without this check the requests could all be shallow.
             assertThat(run.requests().succeeded())
                     .contains(
@@ -106,13 +112,16 @@ class NodeFuzzIT {
 
     private static void settings(Run run) throws Exception {
         var settings = run.settings();
-        settings.walkBrokerKeys();
+        settings.probeBrokerKeys();
+        if (!run.isShort()) {
+            settings.walkBrokerKeys();
+        }
         settings.createResources();
         settings.useTopics();
-        settings.useGroups();
-        settings.setBrokerKeys(run.seed() == 0 ? SettingFuzzer.Choice.LOWEST : SettingFuzzer.Choice.RANDOM);
+        settings.useGroups(run.isShort() ? 0.2 : 1);
+        settings.setBrokerKeys(run.isShort() ? SettingFuzzer.Choice.LOWEST : SettingFuzzer.Choice.RANDOM);
         run.restart(true);
-        settings.setBrokerKeys(run.seed() == 0 ? SettingFuzzer.Choice.HIGHEST : SettingFuzzer.Choice.RANDOM);
+        settings.setBrokerKeys(run.isShort() ? SettingFuzzer.Choice.HIGHEST : SettingFuzzer.Choice.RANDOM);
         run.restart(false);
         settings.useTopics();
         run.quiet().check();

@@ -178,7 +178,7 @@ final class PlausibleValues {
                                                 || api == ApiKey.OFFSET_COMMIT
                                                 || api == ApiKey.TXN_OFFSET_COMMIT
                                         ? ""
-                                        : new Uuid(7, actor.group.length()).toString())
+                                        : actor.chosenMemberId())
                         .toString();
             case "protocoltype" -> "consumer";
             case "protocolname" -> "range";

@@ -56,6 +56,7 @@ import io.moldau.wire.message.MetadataRequestData;
 import io.moldau.wire.message.MetadataResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,8 +80,9 @@ final class RequestFuzzer implements AutoCloseable {
             List.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
     private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3");
-    private static final List<Double> HOSTILITY = List.of(0.0, 0.03, 0.1, 0.2, 0.5);
+
     private static final int REMEMBERED_REQUESTS = 12;
+    private static final Duration SLOW = Duration.ofSeconds(1);
     private static final int REQUESTS_BETWEEN_STORIES = 4;
 
     static final List<ApiKey> CONSUMER = List.of(
@@ -220,7 +222,12 @@ final class RequestFuzzer implements AutoCloseable {
                 actor = actor(random);
                 story(actor, random.split());
             }
-            send(actor, versions.get(i).api(), versions.get(i).number(), Extremes.pick(random, HOSTILITY), random);
+            send(
+                    actor,
+                    versions.get(i).api(),
+                    versions.get(i).number(),
+                    Extremes.pick(random, Hostility.OF_SINGLE_REQUESTS),
+                    random);
             pace.pause();
         }
     }
@@ -235,12 +242,20 @@ final class RequestFuzzer implements AutoCloseable {
 
     private void story(Actor actor, SplittableRandom random) throws IOException {
         prepare(actor.topic);
-        double hostility = Extremes.pick(random, HOSTILITY.subList(1, 4));
-        for (ApiKey api : Extremes.pick(random, STORIES)) {
+        Hostility hostility = Extremes.pick(random, Hostility.OF_STORIES);
+        List<Actor> actors = random.nextInt(3) == 0 ? List.of(actor, actor.rival()) : List.of(actor);
+        var story = new ArrayList<>(Extremes.pick(random, STORIES));
+        if (random.nextInt(4) == 0) {
+            // Groups change their protocol, and topics change under their readers.
+            story.addAll(random.nextInt(story.size() + 1), Extremes.pick(random, STORIES));
+        }
+        for (ApiKey api : story) {
             int version = random.nextBoolean()
                     ? api.highestVersion()
                     : random.nextInt(api.lowestVersion(), api.highestVersion() + 1);
-            send(actor, api, (short) version, random.nextBoolean() ? 0 : hostility, random.split());
+            for (Actor sender : actors) {
+                send(sender, api, (short) version, random.nextBoolean() ? Hostility.NONE : hostility, random.split());
+            }
         }
     }
 
@@ -249,7 +264,7 @@ final class RequestFuzzer implements AutoCloseable {
         var actor = new Actor(group, "", TOPICS.getFirst(), topicIds);
         prepare(actor.topic);
         for (ApiKey api : story) {
-            send(actor, api, api.highestVersion(), 0, seeds.split());
+            send(actor, api, api.highestVersion(), Hostility.NONE, seeds.split());
         }
     }
 
@@ -268,7 +283,7 @@ final class RequestFuzzer implements AutoCloseable {
         }
     }
 
-    private void send(Actor actor, ApiKey api, short version, double hostility, RandomGenerator random)
+    private void send(Actor actor, ApiKey api, short version, Hostility hostility, RandomGenerator random)
             throws IOException {
         int port = port(api, random);
         var request = new RequestWriter(random, api, version, hostility, actor, node, names).write();
@@ -276,7 +291,13 @@ final class RequestFuzzer implements AutoCloseable {
         if (recent.size() > REMEMBERED_REQUESTS) {
             recent.removeFirst();
         }
+        long sentNanos = System.nanoTime();
         Struct response = connections.exchange(port, request);
+        var took = Duration.ofNanos(System.nanoTime() - sentNanos);
+        if (took.compareTo(SLOW) > 0) {
+            // No finding by itself: the machine may be busy.
+            System.out.println("slow, " + took.toMillis() + " ms: " + recent.getLast());
+        }
         if (response != null) {
             actor.learn(response);
             if (!hasError(response)) {

@@ -46,7 +46,7 @@ final class RequestWriter {
     private final ApiKey api;
     private final short version;
     private final boolean flexible;
-    private final double hostility;
+    private final Hostility hostility;
     private final PlausibleValues plausible;
     private final List<String> names;
     private final int sinkPort;
@@ -61,7 +61,7 @@ final class RequestWriter {
             RandomGenerator random,
             ApiKey api,
             short version,
-            double hostility,
+            Hostility hostility,
             Actor actor,
             FuzzedNode node,
             List<String> names) {
@@ -98,7 +98,7 @@ final class RequestWriter {
     }
 
     private boolean isHostile() {
-        return budgetBytes > 0 && random.nextDouble() < hostility;
+        return budgetBytes > 0 && random.nextDouble() < hostility.ofOthers();
     }
 
     private void describe(String field, @Nullable Object value) {
@@ -258,7 +258,7 @@ final class RequestWriter {
     /// A batch with a valid checksum, so that the node looks at its other fields.
     private byte[] records() {
         byte[] batch = plausible.records();
-        if (random.nextDouble() < 4 * hostility) {
+        if (random.nextDouble() < 2 * hostility.ofNumbers()) {
             for (int i = random.nextInt(1, 3); i > 0; i--) {
                 var field = Extremes.pick(random, BATCH_FIELDS);
                 overwrite(batch, field.getFirst(), field.getLast());
@@ -302,7 +302,7 @@ final class RequestWriter {
         long value = plausible.number(field);
         if (field.equals("port")) {
             value = sinkPort;
-        } else if (isHostile()) {
+        } else if (random.nextDouble() < hostility.ofNumbers()) {
             value = random.nextInt(4) == 0
                     ? value + random.nextInt(-1, 2)
                     : Math.clamp(

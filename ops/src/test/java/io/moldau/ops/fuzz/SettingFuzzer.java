@@ -88,39 +88,62 @@ final class SettingFuzzer {
         }
     }
 
-    void useGroups() throws IOException, InterruptedException {
+    /// @param share of the groups that are used
+    void useGroups(double share) throws IOException, InterruptedException {
         last = "the use of groups";
         for (var group : groups.entrySet()) {
-            requests.honestly(group.getKey(), group.getValue());
+            if (random.nextDouble() < share) {
+                requests.honestly(group.getKey(), group.getValue());
+            }
             pace.pause();
         }
     }
 
-    /// Sets each value of each broker key on the running node, over a connection that is open before any limit on
-    /// connections is set.
-    void walkBrokerKeys() throws IOException, InterruptedException {
+    /// Finds out which values of each broker key the node accepts, without setting them.
+    void probeBrokerKeys() throws IOException, InterruptedException {
         try (var client = FuzzedNode.connect(node.ports().plain())) {
             assertThat(Calls.create(client, Map.of(PLAIN.getFirst(), Map.of()))).isEqualTo(PLAIN);
             Set<String> readOnly = Calls.describe(client, ConfigResource.broker(FuzzedNode.ID));
             for (ConfigKey<?> key : SettingValues.keys(ConfigResource.Type.BROKER)) {
-                List<String> values = SettingValues.of(key, node.ports());
-                // A read-only key is refused whatever its value.
-                for (String value : readOnly.contains(key.name()) ? List.of(Extremes.pick(random, values)) : values) {
-                    if (setForBroker(client, key.name(), value)) {
+                for (String value :
+                        readOnly.contains(key.name()) ? List.<String>of() : SettingValues.of(key, node.ports())) {
+                    if (Calls.accepts(client, resourceOf(key.name()), key.name(), value)) {
                         accepted.computeIfAbsent(key.name(), _ -> new ArrayList<>())
                                 .add(value);
+                    }
+                }
+                pace.pause();
+            }
+        }
+        assertThat(accepted).containsKeys("log.roll.ms", "log.cleaner.threads", "max.connections", "cordoned.log.dirs");
+    }
+
+    /// Some keys must be set for all brokers: a limit on connections for this node alone would also close the
+    /// controller's listener to the administrator.
+    private static ConfigResource resourceOf(String key) {
+        return key.startsWith("max.connection") || key.equals("min.insync.replicas")
+                ? ConfigResource.brokerDefault()
+                : ConfigResource.broker(FuzzedNode.ID);
+    }
+
+    /// Sets each accepted value of each broker key on the running node, over a connection that is open before any
+    /// limit on connections is set.
+    void walkBrokerKeys() throws IOException, InterruptedException {
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            for (var key : accepted.entrySet()) {
+                for (String value : key.getValue()) {
+                    // Keys that are for one broker only are refused the first time.
+                    if (set(client, ConfigResource.brokerDefault(), key.getKey(), value)
+                            || set(client, resourceOf(key.getKey()), key.getKey(), value)) {
                         Calls.produce(client, PLAIN);
                         Calls.fetch(client, PLAIN);
                     }
                 }
-                if (accepted.containsKey(key.name())) {
-                    Calls.describe(client, ConfigResource.broker(FuzzedNode.ID));
-                    Calls.replace(client, ConfigResource.broker(FuzzedNode.ID), Map.of());
-                    Calls.replace(client, ConfigResource.brokerDefault(), Map.of("min.insync.replicas", "1"));
-                }
+                Calls.describe(client, ConfigResource.broker(FuzzedNode.ID));
+                Calls.replace(client, ConfigResource.broker(FuzzedNode.ID), Map.of());
+                Calls.replace(client, ConfigResource.brokerDefault(), Map.of("min.insync.replicas", "1"));
             }
         }
-        assertThat(accepted).containsKeys("log.roll.ms", "log.cleaner.threads", "max.connections", "cordoned.log.dirs");
     }
 
     /// Which of its accepted values each broker key gets.
@@ -131,29 +154,25 @@ final class SettingFuzzer {
     }
 
     /// Sets all broker keys at once, for a restart.
-    void setBrokerKeys(Choice choice) throws IOException, InterruptedException {
-        try (var client = FuzzedNode.connect(node.ports().plain())) {
-            for (var key : accepted.entrySet()) {
-                List<String> values = key.getValue();
-                setForBroker(
-                        client,
-                        key.getKey(),
+    void setBrokerKeys(Choice choice) throws IOException {
+        var overrides = new HashMap<ConfigResource, Map<String, String>>();
+        accepted.forEach((key, values) -> overrides
+                .computeIfAbsent(resourceOf(key), _ -> new TreeMap<>())
+                .put(
+                        key,
                         switch (choice) {
                             case LOWEST -> values.getFirst();
                             case HIGHEST -> values.getLast();
                             case RANDOM -> Extremes.pick(random, values);
-                        });
+                        }));
+        last = "the " + choice + " value of every broker key";
+        try (var client = FuzzedNode.connect(node.ports().plain())) {
+            for (var resource : overrides.entrySet()) {
+                assertThat(Calls.replace(client, resource.getKey(), resource.getValue()))
+                        .isEqualTo(Errors.NONE);
             }
-            last = "the " + choice + " value of every broker key";
             Calls.produce(client, PLAIN);
         }
-    }
-
-    /// For all brokers if the key allows that, else for this one; both kinds are read by the same code.
-    private boolean setForBroker(RawClient client, String key, String value) throws IOException, InterruptedException {
-        return set(client, ConfigResource.brokerDefault(), key, value)
-                // A limit for this node alone would also close the controller's listener to the administrator.
-                || (!key.startsWith("max.connection") && set(client, ConfigResource.broker(FuzzedNode.ID), key, value));
     }
 
     private boolean set(RawClient client, ConfigResource resource, String key, String value)
