@@ -260,4 +260,12 @@ class ClientInputIT {
                     .hasSizeLessThan(300);
         }
     }
+
+    @Test
+    void anInternalTopicTakesOnlyRecordsThatItsCoordinatorCanDecode() throws Exception {
+        try (var client = new RawClient(new InetSocketAddress(FuzzedNode.ADDRESS, PORTS.plain()), "__admin_client")) {
+            assertThat(Calls.produce(client, List.of(OFFSETS))).isEqualTo(Errors.INVALID_RECORD);
+            assertThat(Calls.produce(client, List.of("__transaction_state"))).isEqualTo(Errors.INVALID_RECORD);
+        }
+    }
 }

@@ -131,7 +131,7 @@ class NodeFuzzIT {
     private static int run(Path data, long seed, Pace pace, Plan plan) throws Exception {
         var random = new SplittableRandom(seed);
         try (var node = new FuzzedNode(data, PORTS, seed % 2 == 1);
-                var requests = new RequestFuzzer(node, pace, random.split())) {
+                var requests = new RequestFuzzer(node, pace, random.split(), seed == 0 ? 128 << 10 : 4 << 20)) {
             var settings = new SettingFuzzer(node, requests, pace, random.split());
             try {
                 var quiet = new QuietClient(node);

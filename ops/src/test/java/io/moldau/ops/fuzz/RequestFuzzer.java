@@ -181,6 +181,7 @@ final class RequestFuzzer implements AutoCloseable {
 
     private final FuzzedNode node;
     private final Pace pace;
+    private final int requestBytes;
     private final SplittableRandom seeds;
     private final Connections connections;
     private final Map<String, Uuid> topicIds = new HashMap<>();
@@ -189,7 +190,9 @@ final class RequestFuzzer implements AutoCloseable {
     private final Set<ApiKey> succeeded = EnumSet.noneOf(ApiKey.class);
     private int requests;
 
-    RequestFuzzer(FuzzedNode node, Pace pace, SplittableRandom seeds) {
+    /// @param requestBytes about how large repeats may make a request
+    RequestFuzzer(FuzzedNode node, Pace pace, SplittableRandom seeds, int requestBytes) {
+        this.requestBytes = requestBytes;
         this.node = node;
         this.pace = pace;
         this.seeds = seeds;
@@ -286,7 +289,7 @@ final class RequestFuzzer implements AutoCloseable {
     private void send(Actor actor, ApiKey api, short version, Hostility hostility, RandomGenerator random)
             throws IOException {
         int port = port(api, random);
-        var request = new RequestWriter(random, api, version, hostility, actor, node, names).write();
+        var request = new RequestWriter(random, api, version, hostility, actor, node, names).write(requestBytes);
         recent.addLast("#" + ++requests + " to " + port + " " + request.description());
         if (recent.size() > REMEMBERED_REQUESTS) {
             recent.removeFirst();

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// It writes bytes directly, because a message class cannot hold invalid UTF-8.
 final class RequestWriter {
 
-    private static final int MAX_REPEATED_BYTES = 4 << 20;
     private static final List<Integer> REPEATS =
             List.of(2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 100, 100, 100, 5000, 5000, 200_000);
 
@@ -52,7 +51,7 @@ final class RequestWriter {
     private final int sinkPort;
     private final StringBuilder description = new StringBuilder();
     private ByteBufferWritable out = new ByteBufferWritable();
-    private long budgetBytes = MAX_REPEATED_BYTES;
+    private long budgetBytes;
     private boolean ofAddress;
     private boolean expectsResponse = true;
 
@@ -79,12 +78,16 @@ final class RequestWriter {
     @SuppressWarnings("ArrayRecordComponent")
     record Request(ApiKey api, short version, byte[] frame, boolean expectsResponse, String description) {}
 
-    Request write() {
+    /// @param bytes about how large repeats may make the request
+    Request write(int bytes) {
+        budgetBytes = bytes;
         out.writeInt(0);
         out.writeShort(api.id());
         out.writeShort(version);
         out.writeInt(0);
-        byte[] clientId = isHostile() ? Extremes.string(random) : "fuzz".getBytes(StandardCharsets.UTF_8);
+        // Only this client may produce to internal topics.
+        String honest = api == ApiKey.PRODUCE && random.nextBoolean() ? "__admin_client" : "fuzz";
+        byte[] clientId = isHostile() ? Extremes.string(random) : honest.getBytes(StandardCharsets.UTF_8);
         out.writeShort(clientId.length);
         out.writeBytes(clientId);
         describe("clientid", clientId);

@@ -229,13 +229,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
             }
             Partition partition = replicaFor(topic, data);
             String name = partition.topicPartition().topic();
-            if (INTERNAL_TOPICS.contains(name) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
+            boolean internal = INTERNAL_TOPICS.contains(name);
+            if (internal && !ADMIN_CLIENT_ID.equals(context.clientId())) {
                 throw new ApiException(
                         Errors.INVALID_TOPIC_EXCEPTION, name + " is written by the broker itself, not by producers");
             }
             BufferRecords records = checked(data.records());
             ProducerSession session = context.producerSession();
-            Verdict verdict = session.isIdle()
+            Verdict verdict = session.isIdle() && !internal
                     ? validation.quickly(session, partition.log(), records.buffer(), context.receivedNanos())
                     : null;
             open.incrementAndGet();
@@ -265,7 +266,11 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
         private Verdict validateFully(ProducerSession session, Partition partition, BufferRecords records) {
             try {
-                return validation.fully(session, partition.log(), records.buffer());
+                Rejection undecodable =
+                        InternalRecords.check(partition.topicPartition().topic(), records.buffer());
+                return undecodable != null
+                        ? new Verdict.Refused(undecodable)
+                        : validation.fully(session, partition.log(), records.buffer());
             } catch (RuntimeException | LinkageError e) {
                 // Such as a codec whose native library cannot be loaded. Nothing further up would send a response.
                 LOG.error("Validating a batch failed partition={}", partition.topicPartition(), e);
