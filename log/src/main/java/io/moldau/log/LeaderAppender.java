@@ -143,14 +143,12 @@ final class LeaderAppender {
                 return reject(Errors.KAFKA_STORAGE_ERROR, noMemory);
             }
             if (check instanceof SequenceCheck.Unverified) {
-                return new AppendOutcome.Unverified(producers
-                        .states()
-                        .beginVerification(
-                                batch.producerId(),
-                                batch.producerEpoch(),
-                                batch.baseSequence(),
-                                context.transaction(),
-                                context.nowMs()));
+                return new AppendOutcome.Unverified(producers.beginVerification(
+                        batch.producerId(),
+                        batch.producerEpoch(),
+                        batch.baseSequence(),
+                        context.transaction(),
+                        context.nowMs()));
             }
         }
         int size = batch.sizeInBytes();
@@ -321,7 +319,7 @@ final class LeaderAppender {
             }
             return states.hasOpenTransaction(producerId, epoch)
                     ? null
-                    : states.beginVerification(producerId, epoch, sequence, transaction, nowMs);
+                    : producers.beginVerification(producerId, epoch, sequence, transaction, nowMs);
         } catch (IOException e) {
             throw home.unlessOutOfDescriptors(e);
         } finally {

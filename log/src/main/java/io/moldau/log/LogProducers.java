@@ -2,6 +2,8 @@ package io.moldau.log;
 
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
+import io.moldau.log.producer.TransactionTerms;
+import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.ProducerRecovery;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -27,7 +29,7 @@ final class LogProducers {
     private long newestSnapshot = -1;
     private int bytesSinceSnapshot;
     /// What is counted for the states in the node's share.
-    private long countedBytes;
+    private volatile long countedBytes;
     private volatile boolean awaitsHighWatermark;
     private volatile int count;
     private volatile int openTransactions;
@@ -83,6 +85,18 @@ final class LogProducers {
             environment.producerMemory().share().reserve(bytes - countedBytes);
             countedBytes = bytes;
         }
+    }
+
+    /// Any thread may ask.
+    boolean takesMemory() {
+        return countedBytes > 0;
+    }
+
+    VerificationGuard beginVerification(
+            long producerId, short epoch, int sequence, TransactionTerms terms, long nowMs) {
+        var guard = states.beginVerification(producerId, epoch, sequence, terms, nowMs);
+        noteCount();
+        return guard;
     }
 
     /// Why a client's batch is refused for lack of memory; null if it is not.

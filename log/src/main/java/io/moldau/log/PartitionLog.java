@@ -425,7 +425,7 @@ public final class PartitionLog {
     ///
     /// @return how many
     public int evictProducers(long nowMs, long idleMs) {
-        if (producers.count() == 0) {
+        if (!producers.takesMemory()) {
             return 0;
         }
         content.lock();

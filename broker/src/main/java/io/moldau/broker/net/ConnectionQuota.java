@@ -25,6 +25,9 @@ final class ConnectionQuota {
     /// those of the request before, as long as nothing did.
     @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // another string of the same text costs a look-up
     ClientAllowances of(String nowPrincipal, @Nullable String nowClientId) {
+        if (nowClientId != null && nowClientId.length() > ClientQuotas.LONGEST_KEPT_CLIENT_ID) {
+            return quotas.of(nowPrincipal, nowClientId);
+        }
         if (nowPrincipal != principal || nowClientId != clientId || !quotas.isCurrent(allowances)) {
             allowances = quotas.of(nowPrincipal, nowClientId);
             principal = nowPrincipal;

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.quota.ClientAllowances;
+import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.request.ErrorResponses;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
@@ -229,9 +230,12 @@ final class RequestDispatcher {
             return lastClientId;
         }
         byte[] bytes = body.readBytes(length);
-        lastClientId = WireFormat.checkEncodable(new String(bytes, StandardCharsets.UTF_8), "clientId");
-        lastClientIdBytes = bytes;
-        return lastClientId;
+        String clientId = WireFormat.checkEncodable(new String(bytes, StandardCharsets.UTF_8), "clientId");
+        if (length <= ClientQuotas.LONGEST_KEPT_CLIENT_ID) {
+            lastClientId = clientId;
+            lastClientIdBytes = bytes;
+        }
+        return clientId;
     }
 
     private static boolean equalBytes(ByteBuf buffer, int at, byte[] expected) {

@@ -21,6 +21,9 @@ public final class ClientQuotas {
     /// Allowances are remembered up to this number. Beyond it, with none unused, any one begins anew.
     static final int MAX_ALLOWANCES = 10_000;
 
+    /// A client id can have 32 kB. No connection and no allowance keeps more of it than this.
+    public static final int LONGEST_KEPT_CLIENT_ID = 256;
+
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// For a server whose clients have no quotas.
@@ -71,7 +74,7 @@ public final class ClientQuotas {
         if (share == null) {
             return null;
         }
-        Holder holder = new Holder(key, share.user(), share.clientId());
+        Holder holder = new Holder(key, share.user(), shortened(share.clientId()));
         Allowance allowance = allowances.get(holder);
         if (allowance == null) {
             makeRoom();
@@ -80,6 +83,12 @@ public final class ClientQuotas {
         }
         allowance.limit(share.limit());
         return allowance;
+    }
+
+    private static String shortened(String clientId) {
+        return clientId.length() <= LONGEST_KEPT_CLIENT_ID
+                ? clientId
+                : clientId.substring(0, LONGEST_KEPT_CLIENT_ID) + "#" + Integer.toHexString(clientId.hashCode());
     }
 
     private void makeRoom() {

@@ -109,7 +109,7 @@ public final class Partition {
     /// The current leadership of this node, or its last one. Written inside the mailbox.
     private volatile Leadership leadership = Leadership.unknown();
 
-    private final RefusedProducers refusedProducers = new RefusedProducers();
+    private final RefusedProducers refusedProducers;
 
     /// Owned by the mailbox: steps of this follower that wait until what they wrote is durable.
     private final Deque<UnforcedStep> unforced = new ArrayDeque<>();
@@ -136,6 +136,7 @@ public final class Partition {
         this.log = log;
         this.settings = settings;
         this.services = services;
+        this.refusedProducers = new RefusedProducers(services.withoutReplica());
         this.eligibility = services.replication().eligibility().of(id.topicPartition());
         this.traffic = services.metrics().topic(id.topic());
         this.mailbox = new Mailbox(services.faults());

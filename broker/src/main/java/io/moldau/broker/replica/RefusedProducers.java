@@ -4,6 +4,7 @@ import io.moldau.common.Errors;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Producers whose records were refused lately, for a reason that passes.
 ///
@@ -14,30 +15,50 @@ import java.util.concurrent.TimeUnit;
 /// Where the log has nothing of the producer yet, it cannot even see the gap. It would take the second request, and
 /// refuse the first one until the producer gives its records up.
 ///
-/// Keeps the last [#MOST] producers. Thread-safe.
+/// A partition keeps its last few producers and hands the others to the node's table, so that the sum over all
+/// partitions stays small. Thread-safe.
 final class RefusedProducers {
 
     /// Longer than producers wait before they send refused records again.
     static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// A producer that is pushed out gets the plain answer.
-    static final int MOST = 1000;
+    static final int MOST = 10_000;
+
+    static final int MOST_OF_PARTITION = 4;
 
     private record Refusal(Errors error, long nanos) {}
 
     private final SequencedMap<Long, Refusal> refusals = new LinkedHashMap<>();
     private volatile boolean any;
 
+    private final @Nullable RefusedProducers ofNode;
+
+    /// Those of the node.
+    RefusedProducers() {
+        this(null);
+    }
+
+    /// Those of a partition.
+    RefusedProducers(@Nullable RefusedProducers ofNode) {
+        this.ofNode = ofNode;
+    }
+
     /// Records of that producer are refused now.
     synchronized void refused(long producerId, Errors error, long nowNanos) {
         any = true;
         refusals.remove(producerId); // the newest goes to the end
         refusals.put(producerId, new Refusal(error, nowNanos));
-        var oldest = refusals.values().iterator();
+        var oldest = refusals.entrySet().iterator();
         while (oldest.hasNext()) {
-            Refusal first = oldest.next();
-            if (refusals.size() <= MOST && nowNanos - first.nanos() < KEPT_NANOS) {
-                return;
+            var first = oldest.next();
+            if (nowNanos - first.getValue().nanos() < KEPT_NANOS) {
+                if (refusals.size() <= (ofNode == null ? MOST : MOST_OF_PARTITION)) {
+                    return;
+                }
+                if (ofNode != null) {
+                    ofNode.refused(first.getKey(), first.getValue().error(), nowNanos);
+                }
             }
             oldest.remove();
         }

@@ -65,4 +65,13 @@ class ClientQuotasTest {
         }
         assertThat(quotas.allowances()).hasSizeLessThanOrEqualTo(ClientQuotas.MAX_ALLOWANCES);
     }
+
+    @Test
+    void longClientIdsAreKeptApartWithoutBeingKeptWhole() {
+        everyClient(5);
+        Allowance first = produce(quotas.of("User:u", "x".repeat(30_000) + "a"));
+        assertThat(produce(quotas.of("User:u", "x".repeat(30_000) + "b"))).isNotSameAs(first);
+        assertThat(produce(quotas.of("User:u", "x".repeat(30_000) + "a"))).isSameAs(first);
+        assertThat(first.clientId()).hasSizeLessThan(300);
+    }
 }

@@ -35,4 +35,15 @@ class RefusedProducersTest {
         assertThat(producers.lately(1, MOST)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(producers.lately(MOST, MOST)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     }
+
+    @Test
+    void aPartitionHandsAllButItsLatestToTheNode() {
+        var ofPartition = new RefusedProducers(producers);
+        for (long id = 0; id <= RefusedProducers.MOST_OF_PARTITION; id++) {
+            ofPartition.refused(id, Errors.KAFKA_STORAGE_ERROR, 0);
+        }
+        assertThat(ofPartition.lately(0, 0)).isEqualTo(Errors.NONE);
+        assertThat(producers.lately(0, 0)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(producers.lately(1, 0)).isEqualTo(Errors.NONE);
+    }
 }

@@ -260,9 +260,9 @@ public final class ProducerStates {
         producers.removeIf(entry -> expired(entry, nowMs, expirationMs));
     }
 
-    /// The heap that the producers take.
+    /// The heap that the producers take, with those that wait for the verification of a transaction.
     public long bytes() {
-        return producers.bytes();
+        return producers.bytes() + verifications.bytes();
     }
 
     /// Adds the producers that could be evicted.
@@ -274,6 +274,7 @@ public final class ProducerStates {
     ///
     /// @return how many
     public int evictIdle(long nowMs, long idleMs) {
+        verifications.evictStale();
         return producers.removeIf(entry -> Math.max(0, nowMs - entry.seenMs) >= idleMs);
     }
 

@@ -12,11 +12,16 @@ final class Verifications {
 
     static final int MOST = 1000;
 
+    private static final int ENTRY_BYTES = 112;
+    /// Evictions are at least half a second apart, and usually five; a coordinator responds within one.
+    private static final int EVICTIONS_SURVIVED = 6;
+
     static final class Entry {
         final VerificationGuard guard = new VerificationGuard();
         final boolean bumpsEpoch;
         private final long sinceMs;
         private short epoch;
+        private byte evictionsSurvived;
         private int lowestSequence;
 
         private Entry(long sinceMs, short epoch, int lowestSequence, boolean bumpsEpoch) {
@@ -45,7 +50,7 @@ final class Verifications {
         }
     }
 
-    private final Map<Long, Entry> entries = new LinkedHashMap<>();
+    private Map<Long, Entry> entries = new LinkedHashMap<>();
 
     VerificationGuard begin(long producerId, short epoch, int sequence, boolean bumpsEpoch, long nowMs) {
         Entry entry = entries.get(producerId);
@@ -75,6 +80,17 @@ final class Verifications {
 
     void removeExpired(long nowMs, long expirationMs) {
         entries.values().removeIf(entry -> nowMs - entry.sinceMs >= expirationMs);
+    }
+
+    /// Memory is short: forgets those that were never followed by a batch.
+    void evictStale() {
+        if (entries.values().removeIf(entry -> ++entry.evictionsSurvived > EVICTIONS_SURVIVED)) {
+            entries = new LinkedHashMap<>(entries);
+        }
+    }
+
+    long bytes() {
+        return (long) ENTRY_BYTES * entries.size();
     }
 
     int size() {

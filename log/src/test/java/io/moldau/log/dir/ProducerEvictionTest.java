@@ -14,6 +14,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
@@ -96,6 +97,20 @@ class ProducerEvictionTest {
             }
             dirs.runMaintenance(time.milliseconds() + 10 * MIN_IDLE_MS);
             assertThat(log(dirs, 0).producerCount()).isEqualTo(500);
+        }
+    }
+
+    @Test
+    void verificationsThatNoBatchFollowsAreCountedAndEvicted() throws IOException {
+        try (var dirs = open(SMALL_HEAP)) {
+            for (int id = 1; id <= 500; id++) {
+                log(dirs, 0).beginVerification(id, (short) 0, 0, TransactionTerms.NONE, time.milliseconds());
+            }
+            assertThat(share.used()).isGreaterThan(share.limit() * 4 / 5);
+            for (int i = 0; i < 10; i++) {
+                pass(dirs, 5000);
+            }
+            assertThat(share.used()).isZero();
         }
     }
 

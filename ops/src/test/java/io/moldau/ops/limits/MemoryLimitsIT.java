@@ -1,6 +1,7 @@
 package io.moldau.ops.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.common.Errors;
@@ -14,6 +15,8 @@ import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -254,6 +257,29 @@ class MemoryLimitsIT {
         } catch (UncheckedIOException refused) {
             client.close();
             return false;
+        }
+    }
+
+    /// Followers fetch on the listener that producers use, and producers with acks=all wait for them.
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void aFetchIsServedWhileProducersHoldAllRequestMemory() throws IOException {
+        int budget = 100_000;
+        try (var node = new StrainedNode(SMALL_HEAP, folder, "queued.max.request.bytes=" + budget);
+                var producer = node.connect();
+                var follower = node.connect()) {
+            producer.socket
+                    .getOutputStream()
+                    .write(ByteBuffer.allocate(100)
+                            .putInt(budget - Integer.BYTES)
+                            .array());
+            for (int i = 0; i < 20; i++) {
+                follower.call(ApiKey.FETCH, 12, Growth.fetch(1), FetchResponseData.class);
+            }
+            producer.socket.setSoTimeout(100);
+            assertThatThrownBy(() -> producer.socket.getInputStream().read())
+                    .as("the fetches did not have to wait until the producer was closed")
+                    .isInstanceOf(SocketTimeoutException.class);
         }
     }
 

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -25,17 +26,17 @@ final class StrainedNode implements AutoCloseable {
 
     private NodeProcess process;
 
-    StrainedNode(Map<String, String> environment, Path data) {
-        process = NodeProcess.start(
-                environment,
-                data,
+    StrainedNode(Map<String, String> environment, Path data, String... settings) {
+        var options = new ArrayList<>(List.of(
                 "admin.listener=",
                 "offsets.topic.num.partitions=4",
                 "transaction.state.log.num.partitions=4",
                 // Members of the test never send a heartbeat, and must not leave while they are counted.
                 "group.consumer.max.session.timeout.ms=1800000",
                 "group.consumer.session.timeout.ms=1800000",
-                "group.consumer.min.session.timeout.ms=1000");
+                "group.consumer.min.session.timeout.ms=1000"));
+        options.addAll(List.of(settings));
+        process = NodeProcess.start(environment, data, options.toArray(String[]::new));
         try (var client = connect()) {
             assertThat(Growth.create(client, Growth.TOPIC, Growth.PARTITIONS_OF_TOPIC))
                     .isZero();

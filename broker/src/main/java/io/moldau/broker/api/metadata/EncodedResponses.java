@@ -19,6 +19,12 @@ final class EncodedResponses {
 
     private static final int MAX_ANSWERS = 256;
 
+    /// Beyond this, what is stored takes at most [#MAX_OF_LARGEST] times the response that is added. A large cluster
+    /// can then store its list of all topics, but not once for each version and set of names.
+    private static final long FREE_BYTES = 1 << 20;
+
+    private static final int MAX_OF_LARGEST = 3;
+
     /// @param question what else the answer depends on
     private record Key(String listener, short version, Object question) {}
 
@@ -47,21 +53,23 @@ final class EncodedResponses {
         if (current.answers().size() >= MAX_ANSWERS) {
             return make.get();
         }
-        return current.answers().computeIfAbsent(key, absent -> Encoded.of(make.get(), version));
+        Encoded made = Encoded.of(make.get(), version);
+        long stored = current.answers().values().stream()
+                .mapToLong(it -> it.bytes().length)
+                .sum();
+        if (stored <= Math.max(FREE_BYTES, (MAX_OF_LARGEST - 1L) * made.bytes().length)) {
+            current.answers().putIfAbsent(key, made);
+        }
+        return made;
     }
 
     /// A message in the one version it was encoded in.
-    private record Encoded(Message message, short version, byte[] bytes) implements Message {
+    private record Encoded(short apiKey, short version, byte[] bytes) implements Message {
 
         static Encoded of(Message message, short version) {
             ByteBufferWritable out = new ByteBufferWritable();
             message.write(out, version);
-            return new Encoded(message, version, out.toByteArray());
-        }
-
-        @Override
-        public short apiKey() {
-            return message.apiKey();
+            return new Encoded(message.apiKey(), version, out.toByteArray());
         }
 
         @Override
