@@ -137,6 +137,7 @@ final class Replicas implements AutoCloseable {
                         followerThrottle,
                         services.kept()),
                 services.metrics());
+        partitions.removeLogsOn(services.background());
         this.assignments = assignments(partitions, services);
         this.moves = new ReplicaMoves(
                 services.logs(), partitions, assignments, services.directoryIds(), moveThrottle, services.time());

@@ -84,12 +84,12 @@ final class LogRetention {
     private int letGo(LogState seen, int wanted, long nowMs) throws IOException {
         synchronized (content.startLock) {
             int count = wanted;
-            if (count == seen.segments().length) {
-                if (rollUnchanged(seen, nowMs)) {
-                    syncNewSegment();
-                } else {
-                    count--;
-                }
+            int all = seen.segments().length;
+            if (count == all && !rollUnchanged(seen, nowMs)) {
+                count--;
+            } else if (count == all || (count == all - 1 && seen.activeSize() == 0)) {
+                // An empty last segment may be one whose fsync was refused in an earlier round.
+                syncNewSegment();
             }
             return count == 0 ? 0 : publishWithout(seen, count, nowMs);
         }
@@ -116,6 +116,9 @@ final class LogRetention {
 
     /// The log must not look as if it had been lost, so what is left of it is durable before the rest goes.
     private void syncNewSegment() {
+        if (home.isRetired()) {
+            return;
+        }
         try {
             home.sync();
         } catch (IOException e) {

@@ -30,9 +30,9 @@ public final class MoldauKeys {
     public static final ConfigKey<String> PRODUCE_VALIDATION = ConfigKey.of(
                     "moldau.produce.validation", ConfigType.oneOf("header", "full"))
             .defaultTo("header")
-            .describedAs("How a compressed batch is checked: `header` by its header and checksum, `full` by unpacking "
-                    + "it and looking at each record, as Kafka does. Compacted topics and `LogAppendTime` unpack where "
-                    + "they must in either case.");
+            .describedAs("Which compressed batches are decompressed and checked record by record. `full`: all, as "
+                    + "in Kafka. `header`: the first 8 of each connection, those with an unset or implausible header, "
+                    + "all of a connection that has sent a wrong one, and those whose topic needs it.");
 
     public static final ConfigKey<Long> TAIL_CACHE_BYTES = ConfigKey.of(
                     "moldau.tail.cache.bytes", ConfigType.longAtLeast(-1))

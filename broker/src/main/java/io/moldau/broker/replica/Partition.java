@@ -129,6 +129,9 @@ public final class Partition {
     /// Written inside the mailbox: the end of the last append that made an fsync due by `flush.messages`.
     private volatile long flushDueUpTo;
 
+    /// Owned by the mailbox: the last fsync could not begin, so the next append asks for it again.
+    private boolean flushRefused;
+
     private volatile boolean retired;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
@@ -606,7 +609,7 @@ public final class Partition {
     }
 
     private void forceIfWanted() {
-        if (mustForce() && log.flushedUpTo() < log.view().logEndOffset()) {
+        if (flushRefused || (mustForce() && log.flushedUpTo() < log.view().logEndOffset())) {
             commits.request();
         }
     }
@@ -634,6 +637,10 @@ public final class Partition {
 
     /// Inside the mailbox.
     private void forced(boolean done, @Nullable ApiException refusal) {
+        flushRefused = refusal != null;
+        if (refusal != null) {
+            leadership.flushWaits.end(Long.MAX_VALUE, refusal.error());
+        }
         if (done && role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
             raise(state.onDurable(durableEnd()), true);
             completeFlushWaits(leadership);

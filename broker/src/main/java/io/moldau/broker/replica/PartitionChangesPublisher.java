@@ -62,6 +62,9 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         if (!changed.isEmpty()) {
             registry.updateSettings(changed);
         }
+        if (!changes.deleted().isEmpty()) {
+            registry.awaitRemovals();
+        }
     }
 
     private TopicSettings settingsOf(

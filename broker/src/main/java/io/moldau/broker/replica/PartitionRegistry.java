@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Map<Path, Uuid> directoryIds;
     private final Supplier<MetadataImage> image;
     private final Partition.Services services;
+    private volatile LogRemovals removals;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
     /// Has all of them that this node leads for other replicas.
@@ -104,7 +106,14 @@ public final class PartitionRegistry implements AutoCloseable {
         this.image = image;
         this.services = new Partition.Services(
                 localId, time, tails, faults, this::storageFailed, replication, metrics, new RefusedProducers());
+        this.removals = new LogRemovals(Runnable::run, faults);
         logs.onOffline(this::directoryFailed);
+    }
+
+    /// From now on these threads remove the logs of replicas that leave, and not the one that publishes metadata.
+    /// To be called before any metadata is published.
+    public void removeLogsOn(Executor background) {
+        removals = new LogRemovals(background, services.faults());
     }
 
     /// The node's clock.
@@ -232,6 +241,7 @@ public final class PartitionRegistry implements AutoCloseable {
         if (now instanceof HostedPartition.Offline) {
             return null;
         }
+        removals.finish(id.topicPartition());
         if (isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
             hosted.put(
@@ -310,17 +320,30 @@ public final class PartitionRegistry implements AutoCloseable {
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
-            try {
-                files.accept(partition);
-            } catch (StorageException | ApiException e) {
-                // A full disk too. The log is a stray then, which the next start looks at.
-                LOG.error(
-                        "Cannot delete the log of topic={} partition={} cause={}",
-                        partition.topic(),
-                        partition.partition(),
-                        e.getMessage());
-            }
+            removals.add(partition, () -> {
+                // An event loop that is still inside with earlier appends must not find the log locked for an fsync.
+                var _ = it.whilePaused(() -> Boolean.TRUE);
+                removeFiles(partition, files);
+            });
         }
+    }
+
+    private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {
+        try {
+            files.accept(partition);
+        } catch (StorageException | ApiException e) {
+            // A full disk too. The log is a stray then, which the next start looks at.
+            LOG.error(
+                    "Cannot delete the log of topic={} partition={} cause={}",
+                    partition.topic(),
+                    partition.partition(),
+                    e.getMessage());
+        }
+    }
+
+    /// Gives the logs that were just deleted or set aside a moment to go.
+    void awaitRemovals() {
+        removals.awaitBriefly();
     }
 
     /// The replica's log was taken away. It gets another one when metadata speaks of it as new.
@@ -346,6 +369,7 @@ public final class PartitionRegistry implements AutoCloseable {
             partition.retire(Errors.NOT_LEADER_OR_FOLLOWER);
         }
         hosted.clear();
+        removals.finishAll();
     }
 
     // --- disks ---

@@ -61,8 +61,8 @@ class ConfigurationDocumentTest {
                   mean at most that many replicas: a cluster with fewer brokers makes the topic with as many as it has,
                   and asks for no more of them to be in sync. Set by hand, they are taken at their word.
                 - A transaction is aborted when its time-out has passed, not at the next of a broker's rounds.
-                - `moldau.produce.validation` is `header`: a compressed batch is checked by its header and its checksum
-                  without unpacking it. Kafka unpacks every batch; `full` does that here.
+                - `moldau.produce.validation` is `header`: once a connection's first compressed batches were correct,
+                  later ones with a plausible header are not decompressed. Kafka decompresses all; `full` does that here.
                 - `socket.receive.buffer.bytes` and `socket.send.buffer.bytes` are -1: the kernel sizes the buffers.
                   `num.network.threads` left unset means one event loop per processor core.
                 - `num.replica.fetchers` is a number of connections and fetch sessions for each leading broker, not of

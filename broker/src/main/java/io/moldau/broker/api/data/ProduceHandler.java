@@ -474,7 +474,12 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 }
                 WatermarkWait.Listener listener = outcome -> {
                     if (outcome != Errors.NONE) {
-                        fail(answer, outcome, "leadership ended before " + awaited());
+                        fail(
+                                answer,
+                                outcome,
+                                all
+                                        ? "leadership ended before all in-sync replicas had the records"
+                                        : "the records are in the log, but could not be fsynced for flush.messages");
                     } else if (all) {
                         committed(partition, answer);
                     }
@@ -485,12 +490,6 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                         : partition.whenFlushed(leaderEpoch, lastOffset + 1, listener);
                 waiting.add(new Waiting(wait, answer));
             }
-        }
-
-        private String awaited() {
-            return request.acks() == ACKS_ALL
-                    ? "all in-sync replicas had the records"
-                    : "the records were fsynced for flush.messages";
         }
 
         /// All in-sync replicas have the records; those may be too few by now.

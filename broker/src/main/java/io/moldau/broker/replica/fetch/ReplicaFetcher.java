@@ -52,11 +52,10 @@ import org.slf4j.LoggerFactory;
 /// Copies partitions from one leader over one connection, in one fetch session (KIP-227).
 ///
 /// Has no thread: it works in a mailbox, on the event loop that brings an answer, on the thread that publishes
-/// metadata, or on a background thread after a pause. What [FetcherState] decides for a partition it has
-/// carried out by
-/// the [Partition]; only cutting a log, which waits for the disk, goes to a background thread. A fetch names those
-/// partitions only that are elsewhere than the leader was told last. When there is something to tell while a fetch
-/// waits at the leader, a second one is sent behind it, which makes the leader answer the first.
+/// metadata, or on a background thread after a pause. What [FetcherState] decides for a partition it has carried
+/// out by the [Partition]; only cutting a log, which waits for the disk, goes to another thread. A fetch names
+/// those partitions only that are elsewhere than the leader was told last. When there is something to tell while a
+/// fetch waits at the leader, a second one is sent behind it, which makes the leader answer the first.
 final class ReplicaFetcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);

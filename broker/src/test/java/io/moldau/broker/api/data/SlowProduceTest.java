@@ -6,12 +6,15 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.TopicSettings;
 import io.moldau.broker.request.ProducerSession;
 import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.BadBatches;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.storage.StalledFsyncs;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
@@ -26,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,6 +193,50 @@ class SlowProduceTest {
             keyless.append(NOW, null, new byte[0]);
         }
         assertThat(produce(client, "compacted", keyless.build()).recordErrors()).hasSize(1000);
+    }
+
+    @Test
+    void metadataGoesOnWhileALogIsDeletedAndATopicOfTheSameNameStartsEmpty() throws Exception {
+        produce(client, "t", zeros(Compression.NONE, 1));
+        fsyncs.stall();
+        node.deleteTopic("t");
+        fsyncs.awaitStalled();
+        node.createTopic("another", 1);
+        assertThat(produce(other, "another", zeros(Compression.NONE, 1)).errorCode())
+                .isZero();
+
+        fsyncs.release();
+        node.createTopic("t", 1);
+        assertThat(produce(client, "t", zeros(Compression.NONE, 1)).baseOffset())
+                .isZero();
+    }
+
+    @Test
+    void aProduceThatWaitsForFollowersNoLongerHoldsRequestMemory() throws Exception {
+        var replicas = List.of(1, 2);
+        List<Integer> none = List.of();
+        node.change(
+                "t",
+                0,
+                new PartitionRegistration(
+                        replicas,
+                        List.of(Uuid.ZERO, Uuid.ZERO),
+                        replicas,
+                        none,
+                        none,
+                        none,
+                        none,
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        1,
+                        1));
+        var appended = new CountDownLatch(1);
+        node.partition("t", 0).watch(_ -> appended.countDown());
+        send(client, "t", -1, zeros(Compression.NONE, 500_000));
+        appended.await();
+        // The one event loop has finished with the first request when it responds to this one.
+        produce(other, "unknown", zeros(Compression.NONE, 1));
+        assertThat(node.server().requestMemoryUsed()).isLessThan(100_000);
     }
 
     @ParameterizedTest

@@ -1,0 +1,108 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.TopicPartition;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes or sets aside the logs of replicas that have left this node, one after the other on a background thread.
+/// Each takes fsyncs, and the metadata loader must not wait long for them: leader changes on other disks are behind
+/// it.
+///
+/// A crash before a removal leaves a log that [StrayLogs] finds. Thread-safe; bounded by the number of logs.
+final class LogRemovals {
+    /// On a healthy disk the logs of a deleted topic are gone when its deletion is acknowledged.
+    private static final long PATIENCE_MS = 500;
+
+    private final Executor background;
+    private final FaultHandler faults;
+
+    /// Held while a removal runs.
+    private final Object running = new Object();
+
+    // Guarded by this. A removal stays in the map until it is done.
+    private final SequencedMap<TopicPartition, Runnable> pending = new LinkedHashMap<>();
+    private boolean draining;
+    private final Semaphore drained = new Semaphore(0);
+
+    LogRemovals(Executor background, FaultHandler faults) {
+        this.background = background;
+        this.faults = faults;
+    }
+
+    void add(TopicPartition partition, Runnable removal) {
+        synchronized (this) {
+            pending.put(partition, removal);
+            if (draining) {
+                return;
+            }
+            draining = true;
+            drained.drainPermits();
+        }
+        try {
+            background.execute(this::finishAll);
+        } catch (RejectedExecutionException e) {
+            // The node is stopping.
+            finishAll();
+        }
+    }
+
+    /// Waits a moment for all removals.
+    void awaitBriefly() {
+        synchronized (this) {
+            if (!draining) {
+                return;
+            }
+        }
+        try {
+            var _ = drained.tryAcquire(PATIENCE_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Carries out the partition's removal now, if there is one, so that it can have a new log.
+    void finish(TopicPartition partition) {
+        if (removalOf(partition) == null) {
+            return;
+        }
+        synchronized (running) {
+            Runnable removal = removalOf(partition);
+            try {
+                if (removal != null) {
+                    removal.run();
+                }
+            } catch (RuntimeException e) {
+                faults.handle("removing the log of " + partition, e);
+            } finally {
+                synchronized (this) {
+                    pending.remove(partition, removal);
+                }
+            }
+        }
+    }
+
+    void finishAll() {
+        for (TopicPartition next = next(); next != null; next = next()) {
+            finish(next);
+        }
+    }
+
+    private synchronized @Nullable Runnable removalOf(TopicPartition partition) {
+        return pending.get(partition);
+    }
+
+    private synchronized @Nullable TopicPartition next() {
+        if (!pending.isEmpty()) {
+            return pending.firstEntry().getKey();
+        }
+        draining = false;
+        drained.release();
+        return null;
+    }
+}
