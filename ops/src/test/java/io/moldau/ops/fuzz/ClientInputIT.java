@@ -13,6 +13,8 @@ import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsResponseData;
 import io.moldau.wire.message.DeleteGroupsRequestData;
 import io.moldau.wire.message.DeleteGroupsResponseData;
+import io.moldau.wire.message.EndTxnRequestData;
+import io.moldau.wire.message.EndTxnResponseData;
 import io.moldau.wire.message.FindCoordinatorRequestData;
 import io.moldau.wire.message.FindCoordinatorResponseData;
 import io.moldau.wire.message.InitProducerIdRequestData;
@@ -120,6 +122,23 @@ class ClientInputIT {
                 InitProducerIdResponseData.class);
     }
 
+    private static Errors addPartition(RawClient client, String id, InitProducerIdResponseData producer, String topic)
+            throws IOException {
+        var add = new AddPartitionsToTxnRequestData()
+                .setV3AndBelowTransactionalId(id)
+                .setV3AndBelowProducerId(producer.producerId())
+                .setV3AndBelowProducerEpoch(producer.producerEpoch())
+                .setV3AndBelowTopics(List.of(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(0))));
+        var added = client.call(ApiKey.ADD_PARTITIONS_TO_TXN, (short) 3, add, AddPartitionsToTxnResponseData.class);
+        return Errors.forCode(added.resultsByTopicV3AndBelow()
+                .getFirst()
+                .resultsByPartition()
+                .getFirst()
+                .partitionErrorCode());
+    }
+
     /// The only member of a new group joins and gives itself an assignment.
     private static Errors formGroup(RawClient client, String group, int assignmentBytes) throws IOException {
         var join = new JoinGroupRequestData()
@@ -216,21 +235,7 @@ class ClientInputIT {
         try (var client = connect()) {
             var producer = initProducer(client, "a");
             for (String topic : List.of("__transaction_state", OFFSETS)) {
-                var add = new AddPartitionsToTxnRequestData()
-                        .setV3AndBelowTransactionalId("a")
-                        .setV3AndBelowProducerId(producer.producerId())
-                        .setV3AndBelowProducerEpoch(producer.producerEpoch())
-                        .setV3AndBelowTopics(List.of(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic()
-                                .setName(topic)
-                                .setPartitions(List.of(0))));
-                var added =
-                        client.call(ApiKey.ADD_PARTITIONS_TO_TXN, (short) 3, add, AddPartitionsToTxnResponseData.class);
-                assertThat(Errors.forCode(added.resultsByTopicV3AndBelow()
-                                .getFirst()
-                                .resultsByPartition()
-                                .getFirst()
-                                .partitionErrorCode()))
-                        .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+                assertThat(addPartition(client, "a", producer, topic)).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
             }
         }
     }
@@ -266,6 +271,30 @@ class ClientInputIT {
         try (var client = new RawClient(new InetSocketAddress(FuzzedNode.ADDRESS, PORTS.plain()), "__admin_client")) {
             assertThat(Calls.produce(client, List.of(OFFSETS))).isEqualTo(Errors.INVALID_RECORD);
             assertThat(Calls.produce(client, List.of("__transaction_state"))).isEqualTo(Errors.INVALID_RECORD);
+        }
+    }
+
+    @Test
+    void theLargestTransactionThatIsAcceptedCanEnd() throws Exception {
+        var topic = ConfigResource.topic("__transaction_state");
+        try (var client = connect()) {
+            assertThat(Calls.set(client, topic, "max.message.bytes", "400")).isEqualTo(Errors.NONE);
+            String id = "x".repeat(300);
+            InitProducerIdResponseData producer;
+            do {
+                id = id.substring(1);
+                producer = initProducer(client, id);
+            } while (producer.errorCode() != 0 || addPartition(client, id, producer, "t") != Errors.NONE);
+
+            var end = new EndTxnRequestData()
+                    .setTransactionalId(id)
+                    .setProducerId(producer.producerId())
+                    .setProducerEpoch(producer.producerEpoch());
+            short error = client.call(ApiKey.END_TXN, (short) 5, end, EndTxnResponseData.class)
+                    .errorCode();
+
+            assertThat(Calls.set(client, topic, "max.message.bytes", "1048588")).isEqualTo(Errors.NONE);
+            assertThat(Errors.forCode(error)).isEqualTo(Errors.NONE);
         }
     }
 }

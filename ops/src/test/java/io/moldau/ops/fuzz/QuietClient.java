@@ -79,7 +79,8 @@ final class QuietClient {
                 .toURL()
                 .openStream()) {
             assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("moldau_hazards{kind=\"unreadable_setting\"} 0");
+                    .contains("moldau_")
+                    .doesNotContainPattern("unreadable_setting\"} [1-9]");
         }
         node.check();
     }

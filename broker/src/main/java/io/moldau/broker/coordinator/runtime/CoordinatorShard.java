@@ -17,6 +17,11 @@ public interface CoordinatorShard {
     /// @param producerId of the transaction the record belongs to, or -1
     void replay(long producerId, short producerEpoch, CoordinatorRecord record);
 
+    /// How many bytes of the batch limit the record must leave unused, because a larger one has to follow it.
+    default int headroomBytes(CoordinatorRecord record) {
+        return 0;
+    }
+
     /// Applies the end of a transaction.
     void replayEndTransaction(long producerId, short producerEpoch, boolean committed);
 

@@ -267,7 +267,8 @@ final class ShardRunner<S extends CoordinatorShard> {
             }
             int size = BatchBuilder.recordSizeBound(key.length, value == null ? 0 : value.length);
             bound += size;
-            long together = (result.splittable() ? size : bound) + RecordBatch.HEADER_SIZE;
+            long together =
+                    (result.splittable() ? size : bound) + RecordBatch.HEADER_SIZE + shard.headroomBytes(record);
             if (together > limit) {
                 return refuse("its records take at least " + together + " bytes and a batch at most " + limit
                         + "; raise max.message.bytes of the topic, and segment.bytes if that is lower");

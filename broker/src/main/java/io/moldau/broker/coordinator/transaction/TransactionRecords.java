@@ -17,6 +17,9 @@ final class TransactionRecords {
 
     static final short TRANSACTION_LOG = 0;
 
+    /// More than all tagged fields of a value take together.
+    static final int TAGGED_FIELDS_BYTES = 32;
+
     private static final short FLEXIBLE_VERSION = 1;
 
     private TransactionRecords() {}

@@ -727,6 +727,16 @@ public final class TransactionShard implements CoordinatorShard {
         }
     }
 
+    /// The record that ends a transaction lists the same partitions and may have more tagged fields. If it did not
+    /// fit, the transaction would hold back read_committed consumers for good.
+    @Override
+    public int headroomBytes(CoordinatorRecord record) {
+        return record.value() instanceof TransactionLogValue value
+                        && value.transactionStatus() == TransactionStatus.ONGOING.id()
+                ? TransactionRecords.TAGGED_FIELDS_BYTES
+                : 0;
+    }
+
     /// Nobody writes transactions to this topic.
     @Override
     public void replayEndTransaction(long producerId, short producerEpoch, boolean committed) {}
