@@ -51,7 +51,7 @@ final class NodeTls implements MetadataPublisher, AutoCloseable {
         this.faults = faults;
         try {
             for (TlsListener listener : TlsListener.of(config)) {
-                TlsContexts contexts = new TlsContexts(listener.settings(), listener.sasl(), readers);
+                TlsContexts contexts = new TlsContexts(listener, readers);
                 listeners.put(
                         listener.settings().name(),
                         new Secured(

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Map;
 
 /// Gets this node's own tokens from where the settings say.
 final class TokenSources {
@@ -25,26 +24,11 @@ final class TokenSources {
 
     static TokenLogins.Source of(TokenOrigin origin, Time time) {
         return switch (origin) {
-            case TokenOrigin.Unsigned unsigned -> () -> unsigned(unsigned, time.milliseconds() / 1000);
+            case TokenOrigin.Unsigned unsigned ->
+                () -> TokenLogins.unsignedToken(unsigned.claims(), time.milliseconds() / 1000, unsigned.lifeSeconds());
             case TokenOrigin.File(String url) -> () -> file(Path.of(URI.create(url)));
             case TokenOrigin.Provider provider -> () -> ask(provider);
         };
-    }
-
-    private static String unsigned(TokenOrigin.Unsigned origin, long nowSeconds) {
-        var claims = new StringBuilder("{\"iat\":" + nowSeconds + ",\"exp\":" + (nowSeconds + origin.lifeSeconds()));
-        for (Map.Entry<String, String> claim : origin.claims().entrySet()) {
-            claims.append(',').append(quoted(claim.getKey())).append(':').append(quoted(claim.getValue()));
-        }
-        return encoded("{\"alg\":\"none\"}") + "." + encoded(claims.append('}').toString()) + ".";
-    }
-
-    private static String quoted(String text) {
-        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
-
-    private static String encoded(String json) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Read anew each time: whoever puts it there renews it.

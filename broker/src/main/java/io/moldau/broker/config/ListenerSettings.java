@@ -29,7 +29,10 @@ public final class ListenerSettings {
                     Stream.of(SecurityKeys.ALL, SaslKeys.ALL, TlsKeys.ALL)
                             .flatMap(List::stream)
                             .map(KnownKey::name),
-                    Stream.of(NetworkKeys.MAX_CONNECTIONS, NetworkKeys.MAX_CONNECTION_CREATION_RATE)
+                    Stream.of(
+                                    NetworkKeys.MAX_CONNECTIONS,
+                                    NetworkKeys.MAX_CONNECTION_CREATION_RATE,
+                                    MoldauKeys.SSL_ENGINE)
                             .map(ConfigKey::name))
             .collect(Collectors.toUnmodifiableSet());
 

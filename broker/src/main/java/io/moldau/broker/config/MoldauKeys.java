@@ -209,6 +209,14 @@ public final class MoldauKeys {
             .importance(LOW)
             .describedAs("How long after the beginning of one such pass over all logs the next one begins.");
 
+    public static final ConfigKey<String> SSL_ENGINE = ConfigKey.of(
+                    "moldau.ssl.engine", ConfigType.oneOf("auto", "openssl", "jvm"))
+            .defaultTo("auto")
+            .importance(LOW)
+            .describedAs(
+                    "TLS engine, also for one listener. `auto` takes OpenSSL unless the key, `ssl.cipher.suites` or `ssl.client.auth` need the"
+                            + " JVM's. With `openssl`, client certificates must have RSA, P-256 or P-384 keys.");
+
     public static final ConfigKey<Long> LOGIN_TIMEOUT_MS = ConfigKey.of(
                     "moldau.login.timeout.ms", ConfigType.longAtLeast(1))
             .defaultTo(30_000L)
@@ -233,6 +241,7 @@ public final class MoldauKeys {
             KnownKey.used(ADMIN_LISTENER),
             KnownKey.used(ADMIN_TOKEN),
             KnownKey.used(ALLOW_ANONYMOUS_LISTENERS),
+            KnownKey.used(SSL_ENGINE),
             KnownKey.used(LOGIN_TIMEOUT_MS),
             KnownKey.used(INITIAL_SCRAM_USERS),
             KnownKey.used(SHARE_STRICT_DELIVERY_COUNT),

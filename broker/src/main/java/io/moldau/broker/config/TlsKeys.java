@@ -93,8 +93,7 @@ public final class TlsKeys {
             .defaultTo("JKS")
             .describedAs("Format of the trust store.");
 
-    private static final String ONE_LIBRARY =
-            "The TLS library is chosen by what this machine has: OpenSSL's, or the JVM's.";
+    private static final String ONE_LIBRARY = "`moldau.ssl.engine` chooses the TLS library.";
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(

@@ -86,7 +86,7 @@ final class NodeProbation extends ChannelInboundHandlerAdapter {
     private void refuse(ChannelHandlerContext ctx) {
         if (ctx.channel().isOpen()) {
             onRefused.run();
-            ctx.close();
+            var _ = ctx.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.config.ListenerSettings;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.TlsKeys;
 import io.moldau.broker.tls.ListenerCertificates;
@@ -15,6 +16,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import java.security.PrivateKey;
@@ -22,6 +24,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +33,21 @@ import org.jspecify.annotations.Nullable;
 /// TLS on one listener: for the connections it accepts, and for those this node makes to the same listener of others.
 /// Thread-safe. New material counts for new connections; the others keep what they began with.
 ///
-/// OpenSSL does the work where its library loads, else the JVM.
+/// [TlsEngines] chooses between OpenSSL and the JVM.
 public final class TlsContexts implements ListenerCertificates.User, PeerTls, AutoCloseable {
 
     /// What connections begin with at a time.
     ///
     /// @param accepting null where the node has no certificate, and so accepts nothing
+    /// @param connectingByJvm for peers whose key OpenSSL cannot verify; null where `connecting` is the only choice
+    /// @param peersForJvm those peers, by host and port
     private record Contexts(
-            @Nullable SslContext accepting, SslContext connecting, ListenerSettings settings, TlsMaterial material) {
+            @Nullable SslContext accepting,
+            SslContext connecting,
+            @Nullable SslContext connectingByJvm,
+            Set<String> peersForJvm,
+            ListenerSettings settings,
+            TlsMaterial material) {
 
         void release() {
             if (accepting != null) {
@@ -46,8 +57,11 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
         }
     }
 
+    private static final int MAX_PEERS_FOR_JVM = 1024;
+
     private final boolean sasl;
-    private final SslProvider provider;
+    private final boolean accepts;
+    private final boolean openSsl;
     private final PrincipalRules rules;
     private final Executor readers;
     private @Nullable Contexts contexts;
@@ -58,10 +72,20 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
         this(settings, sasl, readers, OpenSsl.isAvailable());
     }
 
+    /// @param readers as above
+    public TlsContexts(TlsListener listener, Executor readers) {
+        this(listener.settings(), listener.sasl(), listener.accepts(), readers, OpenSsl.isAvailable());
+    }
+
     TlsContexts(ListenerSettings settings, boolean sasl, Executor readers, boolean openSsl) {
+        this(settings, sasl, true, readers, openSsl);
+    }
+
+    private TlsContexts(ListenerSettings settings, boolean sasl, boolean accepts, Executor readers, boolean openSsl) {
+        this.accepts = accepts;
         this.sasl = sasl;
         this.readers = readers;
-        this.provider = openSsl ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
+        this.openSsl = openSsl;
         this.rules = PrincipalRules.parse(settings.get(TlsKeys.PRINCIPAL_MAPPING_RULES));
     }
 
@@ -69,7 +93,7 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
     public static List<String> findings(NodeConfig config) {
         List<String> findings = new ArrayList<>();
         for (TlsListener listener : TlsListener.of(config)) {
-            try (var contexts = new TlsContexts(listener.settings(), listener.sasl(), Runnable::run)) {
+            try (var contexts = new TlsContexts(listener, Runnable::run)) {
                 contexts.use(listener.settings(), StoreReader.read(listener.settings(), listener.accepts()));
             } catch (ConfigException e) {
                 findings.add(String.valueOf(e.getMessage()));
@@ -99,8 +123,18 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
     private Contexts made(ListenerSettings settings, TlsMaterial material) {
         try {
             PrivateKey key = material.key();
+            SslProvider provider = TlsEngines.choose(settings, key, false, openSsl);
+            boolean mayFallBack = provider != SslProvider.JDK
+                    && settings.get(MoldauKeys.SSL_ENGINE).equals("auto");
+            SslContext byJvm = mayFallBack ? connecting(settings, material, SslProvider.JDK) : null;
             SslContext accepting = key == null ? null : accepting(settings, material, key);
-            return new Contexts(accepting, connecting(settings, material), settings, material);
+            return new Contexts(
+                    accepting,
+                    connecting(settings, material, provider),
+                    byJvm,
+                    ConcurrentHashMap.newKeySet(),
+                    settings,
+                    material);
         } catch (SSLException | IllegalArgumentException e) {
             throw new ConfigException("Listener " + settings.name() + ": TLS cannot be set up by its ssl... settings: "
                     + e.getMessage() + ". Look at ssl.cipher.suites, ssl.enabled.protocols and the key store.");
@@ -114,37 +148,77 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
                     + settings.name() + " would let in whoever has a certificate of any public authority. Set"
                     + " ssl.truststore.location to a store with yours.");
         }
-        return common(SslContextBuilder.forServer(key, chain(material)), settings, material)
+        SslProvider provider = TlsEngines.choose(settings, key, auth != ClientAuth.NONE, openSsl);
+        SslContext context = common(SslContextBuilder.forServer(key, chain(material)), settings, material, provider)
                 .clientAuth(auth)
                 .build();
+        try {
+            if (accepts) {
+                tryHandshakes(context, settings, material, provider);
+            }
+            return context;
+        } catch (SSLException | RuntimeException e) {
+            ReferenceCountUtil.release(context);
+            throw e;
+        }
     }
 
-    private SslContext connecting(ListenerSettings settings, TlsMaterial material) throws SSLException {
+    /// One protocol is enough: the cipher list may leave another without a suite for this key.
+    private static void tryHandshakes(
+            SslContext accepting, ListenerSettings settings, TlsMaterial material, SslProvider provider)
+            throws SSLException {
+        SslContext client = common(SslContextBuilder.forClient(), settings, material, provider)
+                .endpointIdentificationAlgorithm(null)
+                .trustManager(new TrialHandshake.Pinned(material.chain().getFirst()))
+                .build();
+        try {
+            String failure = null;
+            for (String protocol : TlsEngines.protocols(settings)) {
+                failure = TrialHandshake.failure(accepting, client, protocol);
+                if (failure == null) {
+                    return;
+                }
+            }
+            if (failure != null) {
+                throw new SSLException("no client could connect (" + failure + ")");
+            }
+        } finally {
+            ReferenceCountUtil.release(client);
+        }
+    }
+
+    private static SslContext connecting(ListenerSettings settings, TlsMaterial material, SslProvider provider)
+            throws SSLException {
         boolean checked =
                 !settings.get(TlsKeys.ENDPOINT_IDENTIFICATION_ALGORITHM).isEmpty();
-        return connecting(settings, material, checked ? "HTTPS" : null);
+        return connecting(settings, material, provider, checked ? "HTTPS" : null);
     }
 
-    private SslContext connecting(ListenerSettings settings, TlsMaterial material, @Nullable String names)
+    private static SslContext connecting(
+            ListenerSettings settings, TlsMaterial material, SslProvider provider, @Nullable String names)
             throws SSLException {
-        SslContextBuilder builder =
-                common(SslContextBuilder.forClient(), settings, material).endpointIdentificationAlgorithm(names);
+        SslContextBuilder builder = common(SslContextBuilder.forClient(), settings, material, provider)
+                .endpointIdentificationAlgorithm(names);
         if (material.key() != null) {
             builder.keyManager(material.key(), chain(material));
         }
         return builder.build();
     }
 
-    private SslContextBuilder common(SslContextBuilder builder, ListenerSettings settings, TlsMaterial material) {
+    private static SslContextBuilder common(
+            SslContextBuilder builder, ListenerSettings settings, TlsMaterial material, SslProvider provider)
+            throws SSLException {
         List<String> ciphers = settings.get(TlsKeys.CIPHER_SUITES);
-        if (!ciphers.isEmpty()) {
+        if (provider == SslProvider.JDK) {
+            builder.ciphers(TlsEngines.suitesForJvm(ciphers));
+        } else if (!ciphers.isEmpty()) {
             builder.ciphers(ciphers);
         }
         List<X509Certificate> trusted = material.trusted();
         if (trusted != null) {
             builder.trustManager(trusted.toArray(X509Certificate[]::new));
         }
-        return builder.sslProvider(provider).protocols(settings.get(TlsKeys.ENABLED_PROTOCOLS));
+        return builder.sslProvider(provider).protocols(TlsEngines.protocols(settings));
     }
 
     private static X509Certificate[] chain(TlsMaterial material) {
@@ -183,7 +257,26 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
 
     @Override
     public synchronized SslHandler connect(ByteBufAllocator allocator, String host, int port) {
-        return current().connecting.newHandler(allocator, host, port);
+        Contexts now = current();
+        SslContext byJvm = now.connectingByJvm;
+        if (byJvm == null) {
+            return now.connecting.newHandler(allocator, host, port);
+        }
+        // A peer's key type shows only in a failed handshake, so the engines take turns until one succeeds.
+        String peer = host + ":" + port;
+        Set<String> forJvm = now.peersForJvm;
+        boolean jvm = forJvm.contains(peer);
+        SslHandler handler = (jvm ? byJvm : now.connecting).newHandler(allocator, host, port);
+        handler.handshakeFuture().addListener(result -> {
+            if (result.cause() instanceof SSLException failure && !(failure instanceof SslHandshakeTimeoutException)) {
+                if (jvm) {
+                    forJvm.remove(peer);
+                } else if (forJvm.size() < MAX_PEERS_FOR_JVM) {
+                    forJvm.add(peer);
+                }
+            }
+        });
+        return handler;
     }
 
     /// For a look whether clients reach this node: who is there must have this node's certificate or one of the same
@@ -202,6 +295,7 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
             SslContext context = connecting(
                     now.settings,
                     new TlsMaterial(material.key(), material.chain(), trusted, material.files()),
+                    TlsEngines.choose(now.settings, material.key(), false, openSsl),
                     "HTTPS");
             try {
                 return context.newHandler(allocator, host, port);

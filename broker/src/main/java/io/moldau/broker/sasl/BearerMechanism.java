@@ -1,5 +1,6 @@
 package io.moldau.broker.sasl;
 
+import com.nimbusds.jwt.JWT;
 import io.moldau.broker.config.SaslLogins.TokenRules;
 import io.moldau.broker.sasl.SaslExchange.Challenge;
 import io.moldau.broker.sasl.SaslExchange.Refusal;
@@ -11,8 +12,6 @@ import io.moldau.broker.sasl.TokenCheck.Token;
 import io.moldau.common.time.Time;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// SASL/OAUTHBEARER (RFC 7628, KIP-255, KIP-768): a token of an identity provider says who the client is, and until
@@ -20,10 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class BearerMechanism implements SaslMechanism {
 
     public static final String NAME = "OAUTHBEARER";
-
-    private static final Pattern FIRST = Pattern.compile(
-            "n,(?:a=([^,\u0001]*))?,\u0001(?:[A-Za-z]+=[^\u0001]*\u0001)*?auth=(?:[Bb]earer) +([-_.A-Za-z0-9=]+)\u0001"
-                    + "(?:[A-Za-z]+=[^\u0001]*\u0001)*\u0001");
 
     /// What a refused client is told, and what it answers before it hears the end.
     private static final String INVALID = "{\"status\":\"invalid_token\"}";
@@ -59,35 +54,34 @@ public final class BearerMechanism implements SaslMechanism {
             if (refusal != null) {
                 return new Refusal(INVALID, refusal);
             }
-            Matcher first = FIRST.matcher(new String(message, StandardCharsets.UTF_8));
-            if (!first.matches()) {
+            BearerMessage first = BearerMessage.parse(new String(message, StandardCharsets.UTF_8));
+            if (first == null) {
                 return new Refusal(
                         "Authentication failed: the first message must have auth=Bearer and a token (RFC 7628).",
                         "no bearer token in the first message");
             }
-            String actsAs = first.group(1);
-            String token = first.group(2);
-            TokenKeys known = keys;
             try {
-                if (known != null
-                        && (known.isOld()
-                                || known.named(TokenCheck.keyId(token)).isEmpty())) {
+                JWT token = TokenCheck.parse(first.token());
+                TokenKeys known = keys;
+                boolean unknown =
+                        known != null && known.named(TokenCheck.keyId(token)).isEmpty();
+                if (known != null && (unknown || known.isOld())) {
                     return new Work(() -> {
-                        known.refresh();
-                        return judge(actsAs, token);
+                        known.refresh(unknown);
+                        return judge(first.actsAs(), token);
                     });
                 }
+                return judge(first.actsAs(), token);
             } catch (BadTokenException e) {
                 return refused(e);
             }
-            return judge(actsAs, token);
         }
 
-        private Step judge(@Nullable String actsAs, String text) {
+        private Step judge(@Nullable String actsAs, JWT jwt) {
             try {
                 TokenKeys known = keys;
                 Token token = check.check(
-                        text, known == null ? List.of() : known.named(TokenCheck.keyId(text)), time.milliseconds());
+                        jwt, known == null ? List.of() : known.named(TokenCheck.keyId(jwt)), time.milliseconds());
                 if (actsAs != null && !actsAs.isEmpty() && !actsAs.equals(token.subject())) {
                     String reason = "Authentication failed: a token lets in its subject only. Leave the"
                             + " authorization id empty.";

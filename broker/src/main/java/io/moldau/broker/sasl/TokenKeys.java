@@ -1,22 +1,21 @@
 package io.moldau.broker.sasl;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.moldau.common.time.Durations;
 import io.moldau.common.time.Time;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.security.AlgorithmParameters;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.spec.ECGenParameterSpec;
-import java.security.spec.ECParameterSpec;
-import java.security.spec.ECPoint;
-import java.security.spec.ECPublicKeySpec;
-import java.security.spec.RSAPublicKeySpec;
+import java.text.ParseException;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,12 @@ public final class TokenKeys {
 
     private static final long AFTER_SUCCESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /// Logins wait for a fetch during its first seconds only, so that a provider that hangs occupies one thread.
+    private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// Other members, such as a certificate chain, could only make a usable key fail to parse.
+    private static final Set<String> PUBLIC_MEMBERS = Set.of("kty", "n", "e", "crv", "x", "y");
+
     /// Where the keys are. May wait for a disk or a network.
     @FunctionalInterface
     public interface Source {
@@ -38,7 +43,7 @@ public final class TokenKeys {
     }
 
     /// @param id null where the provider gives none
-    record Key(@Nullable String id, PublicKey key) {}
+    record Key(@Nullable String id, JWSVerifier verifier) {}
 
     private final Source source;
     private final long refreshNanos;
@@ -48,6 +53,9 @@ public final class TokenKeys {
     private final ReentrantLock fetching = new ReentrantLock();
     private volatile List<Key> keys = List.of();
     private volatile long nextNanos;
+
+    /// Guarded by the monitor.
+    private long joinUntilNanos;
 
     /// Guarded by `fetching`: before that nobody's unknown key makes this node ask again.
     private long notBeforeNanos;
@@ -63,6 +71,7 @@ public final class TokenKeys {
         this.time = time;
         this.nextNanos = time.nanoseconds();
         this.notBeforeNanos = nextNanos;
+        this.joinUntilNanos = nextNanos;
         this.pauseNanos = retryNanos;
     }
 
@@ -82,8 +91,10 @@ public final class TokenKeys {
     }
 
     /// Fetches the keys, unless somebody does already or did a moment ago. Waits for the source.
-    void refresh() {
-        if (!fetching.tryLock()) {
+    ///
+    /// @param join whether to wait for a fetch that is under way, as a token with an unknown key must
+    void refresh(boolean join) {
+        if (!beginFetch(join)) {
             return;
         }
         try {
@@ -104,60 +115,78 @@ public final class TokenKeys {
         }
     }
 
+    private boolean beginFetch(boolean join) {
+        long waitNanos;
+        // Together, so that nobody finds the lock taken and the time of an earlier fetch.
+        synchronized (this) {
+            if (fetching.tryLock()) {
+                joinUntilNanos = time.nanoseconds() + JOIN_NANOS;
+                return true;
+            }
+            waitNanos = joinUntilNanos - time.nanoseconds();
+        }
+        try {
+            if (join && fetching.tryLock(waitNanos, TimeUnit.NANOSECONDS)) {
+                fetching.unlock();
+            }
+        } catch (InterruptedException e) {
+            // The node is stopping.
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
     /// Fetches the keys now.
     ///
-    /// @throws IOException if they cannot be read, or are none
+    /// @throws IOException if they cannot be read, or if an empty list would replace keys: that is far more often a
+    ///     provider's fault than the withdrawal of all keys
     public void fetch() throws IOException {
-        String text = source.read();
+        List<Object> listed;
         try {
-            keys = parse(text);
-        } catch (IllegalArgumentException | GeneralSecurityException e) {
+            Map<String, Object> set = JSONObjectUtils.parse(source.read());
+            listed = set == null ? null : JSONObjectUtils.getJSONArray(set, "keys");
+        } catch (ParseException e) {
             throw new IOException("it holds no keys: " + e.getMessage(), e);
         }
+        if (listed == null || (listed.isEmpty() && !keys.isEmpty())) {
+            throw new IOException("it holds no keys");
+        }
+        keys = usable(listed);
         nextNanos = time.nanoseconds() + refreshNanos;
     }
 
-    /// Keys of kinds that sign no tokens here are left out.
-    static List<Key> parse(String text) throws GeneralSecurityException {
-        List<Key> keys = new ArrayList<>();
-        if (!(JsonText.object(text).get("keys") instanceof List<?> all)) {
-            throw new IllegalArgumentException("no member 'keys'");
-        }
-        for (Object one : all) {
-            if (one instanceof Map<?, ?> key && !"enc".equals(key.get("use"))) {
-                String id = key.get("kid") instanceof String given ? given : null;
-                if ("RSA".equals(key.get("kty"))) {
-                    keys.add(new Key(
-                            id,
-                            KeyFactory.getInstance("RSA")
-                                    .generatePublic(new RSAPublicKeySpec(number(key, "n"), number(key, "e")))));
-                } else if ("EC".equals(key.get("kty"))) {
-                    keys.add(new Key(id, ellipticCurve(key)));
+    /// Skips what cannot verify a token here (RFC 7517, section 5); `JWKSet` would refuse the whole set.
+    private static List<Key> usable(List<Object> listed) {
+        List<Key> usable = new ArrayList<>();
+        for (Object one : listed) {
+            if (!(one instanceof Map<?, ?> members) || "enc".equals(members.get("use"))) {
+                continue;
+            }
+            String id = members.get("kid") instanceof String given ? given : null;
+            try {
+                JWSVerifier verifier = verifier(members);
+                if (verifier != null) {
+                    usable.add(new Key(id, verifier));
                 }
+            } catch (ParseException | JOSEException | RuntimeException e) {
+                LOG.info("a key of the identity provider is skipped kid={} reason=\"{}\"", id, e.getMessage());
             }
         }
-        return List.copyOf(keys);
+        return List.copyOf(usable);
     }
 
-    private static PublicKey ellipticCurve(Map<?, ?> key) throws GeneralSecurityException {
-        String curve = switch (String.valueOf(key.get("crv"))) {
-            case "P-256" -> "secp256r1";
-            case "P-384" -> "secp384r1";
-            case "P-521" -> "secp521r1";
-            default -> throw new IllegalArgumentException("unknown curve " + key.get("crv"));
-        };
-        AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
-        parameters.init(new ECGenParameterSpec(curve));
-        return KeyFactory.getInstance("EC")
-                .generatePublic(new ECPublicKeySpec(
-                        new ECPoint(number(key, "x"), number(key, "y")),
-                        parameters.getParameterSpec(ECParameterSpec.class)));
-    }
-
-    private static BigInteger number(Map<?, ?> key, String member) {
-        if (!(key.get(member) instanceof String text)) {
-            throw new IllegalArgumentException("a key without '" + member + "'");
+    private static @Nullable JWSVerifier verifier(Map<?, ?> members) throws ParseException, JOSEException {
+        Map<String, Object> key = new HashMap<>();
+        for (String name : PUBLIC_MEMBERS) {
+            if (members.get(name) instanceof String value) {
+                key.put(name, value);
+            }
         }
-        return new BigInteger(1, Base64.getUrlDecoder().decode(text));
+        return switch (String.valueOf(key.get("kty"))) {
+            case "RSA" -> new RSASSAVerifier(RSAKey.parse(key));
+            // The JDK parses keys of secp256k1 and cannot verify with them.
+            case "EC" -> "secp256k1".equals(key.get("crv")) ? null : new ECDSAVerifier(ECKey.parse(key));
+            default -> null;
+        };
     }
 }

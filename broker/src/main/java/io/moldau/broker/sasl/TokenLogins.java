@@ -1,10 +1,16 @@
 package io.moldau.broker.sasl;
 
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.PlainObject;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.moldau.broker.config.SaslLogins.PeerCredentials;
 import io.moldau.broker.sasl.TokenCheck.BadTokenException;
 import io.moldau.common.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// This node's logins at others by SASL/OAUTHBEARER, with a token that is got when a login needs one and kept for the
@@ -87,15 +93,24 @@ public final class TokenLogins implements PeerMechanism {
         };
     }
 
+    /// A token without a signature, for listeners that expect none.
+    public static String unsignedToken(Map<String, String> claims, long nowSeconds, long lifeSeconds) {
+        Map<String, Object> all = new LinkedHashMap<>(claims);
+        all.put("iat", nowSeconds);
+        all.put("exp", nowSeconds + lifeSeconds);
+        return new PlainObject(new Payload(all)).serialize();
+    }
+
     /// What an identity provider's answer has for a token (RFC 6749, section 5.1).
     ///
     /// @throws IOException if it has none
     public static String tokenIn(String answer) throws IOException {
         try {
-            if (JsonText.object(answer).get("access_token") instanceof String token && !token.isBlank()) {
+            Map<String, Object> members = JSONObjectUtils.parse(answer);
+            if (members != null && members.get("access_token") instanceof String token && !token.isBlank()) {
                 return token.strip();
             }
-        } catch (IllegalArgumentException e) {
+        } catch (ParseException e) {
             throw new IOException("the answer is no JSON: " + e.getMessage(), e);
         }
         throw new IOException("the answer has no access_token");

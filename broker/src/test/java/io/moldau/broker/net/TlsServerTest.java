@@ -12,6 +12,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.tls.StoreReader;
 import io.moldau.broker.tls.TestAuthority;
+import io.moldau.common.config.ConfigException;
 import io.moldau.common.time.SystemTime;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
@@ -53,6 +54,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -393,5 +395,78 @@ class TlsServerTest {
                         "ssl.keystore.key", identity.keyPem(),
                         "ssl.keystore.certificate.chain", identity.chainPem()))
                 .listener("SSL");
+    }
+
+    @Test
+    void theCipherListLimitsTls13() throws Exception {
+        InetSocketAddress address = listen(
+                tls(true, NODE, "ssl.cipher.suites", "TLS_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"));
+        for (String other : List.of("TLS_AES_128_GCM_SHA256", "TLS_CHACHA20_POLY1305_SHA256")) {
+            SSLSocket socket = connect(client(AUTHORITY, null), address, "TLSv1.3");
+            socket.setEnabledCipherSuites(new String[] {other});
+            assertRefused(socket);
+        }
+        try (SSLSocket socket = connect(client(AUTHORITY, null), address)) {
+            heartbeat(socket, "g");
+            assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_256_GCM_SHA384");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCipherListWithoutTls13TurnsItOff(boolean openSsl) throws Exception {
+        String only = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+        try (SSLSocket socket =
+                connect(client(AUTHORITY, null), listen(tls(openSsl, NODE, "ssl.cipher.suites", only)))) {
+            heartbeat(socket, "g");
+            assertThat(socket.getSession().getCipherSuite()).isEqualTo(only);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "RSASSA-PSS", "secp384r1", "secp521r1", "Ed25519", "Ed448"})
+    void everyKeyTypeIsServedAndAccepted(String type) throws Exception {
+        TestAuthority.Identity identity = AUTHORITY.issueWithKey(type, "CN=" + type, "localhost", "127.0.0.1");
+        InetSocketAddress address = listen(tls(true, identity));
+        try (SSLSocket socket = connect(client(AUTHORITY, null), address)) {
+            heartbeat(socket, "g");
+            assertThat(principal()).isEqualTo("User:ANONYMOUS");
+        }
+
+        // A node with an ordinary key reaches it too, at the second attempt at the latest.
+        PeerClient peer = new NettyPeers(loops, Runnable::run, "test", PeerLimits.DEFAULTS, tls(true, NODE))
+                .connect("localhost", address.getPort(), "test");
+        closings.add(peer);
+        peer.send(HEARTBEAT_VERSION, new HeartbeatRequestData(), 20_000)
+                .exceptionallyCompose(_ -> peer.send(HEARTBEAT_VERSION, new HeartbeatRequestData(), 20_000))
+                .join()
+                .close();
+        principals.clear();
+
+        InetSocketAddress strict = server.bind(
+                new ListenerConfig("STRICT", "SSL", "127.0.0.1", 0, tls(true, NODE, "ssl.client.auth", "required")));
+        try (SSLSocket socket = connect(client(AUTHORITY, identity), strict)) {
+            heartbeat(socket, "g");
+            assertThat(principal()).isEqualTo("User:CN=" + type);
+        }
+    }
+
+    @Test
+    void settingsThatAllowNoHandshakeAreRefused() {
+        assertThatThrownBy(() -> tls(true, NODE, "ssl.cipher.suites", "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("no client could connect", "ssl.cipher.suites");
+    }
+
+    @Test
+    void anEngineThatIsChosenAndCannotKeepTheSettingsIsRefused() {
+        assertThatThrownBy(() -> tls(
+                        true,
+                        NODE,
+                        "listener.name.ssl.moldau.ssl.engine",
+                        "openssl",
+                        "ssl.cipher.suites",
+                        "TLS_AES_256_GCM_SHA384"))
+                .hasMessageContainingAll("moldau.ssl.engine=openssl", "ssl.cipher.suites");
     }
 }

@@ -13,9 +13,13 @@ import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class BearerTest {
 
@@ -161,6 +165,93 @@ class BearerTest {
         for (String message :
                 List.of("", "n,,", "n,,\u0001auth=Basic abc\u0001\u0001", "y,,\u0001auth=Bearer a.b.c\u0001\u0001")) {
             assertThat(secured().begin().next(message.getBytes(UTF_8))).isInstanceOf(Refusal.class);
+        }
+    }
+
+    @Test
+    void unusableKeysDoNotSpoilTheOthers() {
+        published = PROVIDER.keys().replace("[", """
+            [{"kty": "EC", "crv": "secp256k1", "x": "AA", "y": "AA"}, {"kty": "RSA", "kid": "bare"}, 7, null,
+             {"kty": "EC", "crv": "P-256", "x": "AQ", "y": "AQ"}, {"kty": "OKP", "crv": "Ed25519", "x": "AA"},
+            """);
+
+        assertThat(outcome(secured(), PROVIDER.signed("RS256", "rsa", claims(OK, now, now + 100))))
+                .isEqualTo("User:alice");
+    }
+
+    @Test
+    void anEmptyListKeepsTheKnownKeys() {
+        BearerMechanism mechanism = secured();
+        String token = PROVIDER.signed("RS256", "rsa", claims(OK, now, now + 1000));
+        assertThat(outcome(mechanism, token)).isEqualTo("User:alice");
+        published = "{\"keys\":[]}";
+        time.advance(Duration.ofSeconds(61));
+
+        assertThat(outcome(mechanism, token)).isEqualTo("User:alice");
+        assertThat(fetched).isEqualTo(2);
+    }
+
+    @Test
+    @Timeout(60)
+    void aLoginWithANewKeyWaitsForTheFetchUnderWay() throws Exception {
+        var fetching = new Semaphore(0);
+        var respond = new Semaphore(0);
+        TokenKeys.Source slow = () -> {
+            fetching.release();
+            respond.acquireUninterruptibly();
+            return published;
+        };
+        var mechanism = new BearerMechanism(rules("file:/keys"), new TokenKeys(slow, 60_000, 100, 10_000, time), time);
+        String token = PROVIDER.signed("RS256", "rsa", claims(OK, now, now + 100));
+        var first = new FutureTask<>(() -> outcome(mechanism, token));
+        var second = new FutureTask<>(() -> outcome(mechanism, token));
+        Thread.ofPlatform().start(first);
+        fetching.acquire();
+        Thread waiting = Thread.ofPlatform().start(second);
+        while (waiting.isAlive() && waiting.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(1);
+        }
+        respond.release();
+
+        assertThat(List.of(first.get(), second.get())).containsOnly("User:alice");
+    }
+
+    @Test
+    void thousandsOfExtensionsAreNoProblem() {
+        String token = TestTokens.unsigned(claims(OK, now, now + 100));
+        String extensions = "x=y\u0001".repeat(20_000);
+        String message = "n,a=alice,\u0001" + extensions + "auth=Bearer " + token + "\u0001" + extensions + "\u0001";
+
+        assertThat(new BearerMechanism(rules(null), null, time).begin().next(message.getBytes(UTF_8)))
+                .isInstanceOf(Success.class);
+    }
+
+    @Test
+    void malformedTokensAreRefused() {
+        BearerMechanism mechanism = secured();
+        String claims = claims(OK, now, now + 100);
+        for (String header : List.of(
+                "null",
+                "[]",
+                "{}",
+                "{\"alg\":null}",
+                "{\"alg\":7}",
+                "{\"alg\":\"HS256\",\"kid\":\"shared\"}",
+                "{\"alg\":\"RS256\",\"jwk\":{\"kty\":\"EC\"},\"crit\":[null],\"x5c\":[1]}",
+                "{\"alg\":\"dir\",\"enc\":\"A128GCM\"}",
+                "{\"a\":".repeat(3000))) {
+            String token = Base64.getUrlEncoder().encodeToString(header.getBytes(UTF_8)) + ".e30.AAAA";
+            assertThat(outcome(mechanism, token)).as(header).startsWith("the token is not good");
+        }
+        for (String payload : List.of(
+                "null",
+                claims.replace("\"sub\"", "\"sub\":\"bob\",\"sub\""),
+                claims.replace("\"alice\"", "7"),
+                claims(OK, now, Long.MAX_VALUE),
+                claims(OK + ",\"nbf\":" + Long.MAX_VALUE, now, now + 100))) {
+            assertThat(outcome(mechanism, PROVIDER.signed("RS256", "rsa", payload)))
+                    .as(payload)
+                    .startsWith("the token is not good");
         }
     }
 }

@@ -121,7 +121,21 @@ public final class TestAuthority {
 
     /// Valid for thirty days until then.
     public Identity issue(String subject, Instant until, String... hosts) {
-        KeyPair own = keys();
+        return issue(keys(), subject, until, hosts);
+    }
+
+    /// For a key of another type: `RSA`, `RSASSA-PSS`, `Ed25519`, `Ed448`, or a curve like `secp521r1`.
+    public Identity issueWithKey(String type, String subject, String... hosts) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(type.startsWith("secp") ? "EC" : type);
+        if (type.startsWith("secp")) {
+            generator.initialize(new ECGenParameterSpec(type));
+        } else if (!type.startsWith("Ed")) {
+            generator.initialize(2048);
+        }
+        return issue(generator.generateKeyPair(), subject, Instant.now().plus(30, ChronoUnit.DAYS), hosts);
+    }
+
+    private Identity issue(KeyPair own, String subject, Instant until, String... hosts) {
         X509Certificate issued = certificate(
                 new X500Principal(subject),
                 own.getPublic(),

@@ -11,6 +11,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.request.Rights;
 import io.moldau.broker.sasl.LoginState;
+import io.moldau.common.os.DescriptorBudget;
 import io.moldau.ops.console.ConsoleFile;
 import io.moldau.ops.console.ConsoleFiles;
 import io.moldau.ops.json.Json;
@@ -47,6 +48,11 @@ public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
     private static final int BACKLOG = 64;
+
+    private static final int AMPLE_DESCRIPTORS = 2048;
+
+    /// Requests in progress for one address, beside those for `/live`.
+    private static final int REQUESTS_PER_ADDRESS = 48;
 
     /// Each holds its text, megabytes where there are many partitions, until the client has it.
     private static final int SCRAPES = 2;
@@ -85,6 +91,7 @@ public final class AdminServer implements AutoCloseable {
     private final ExecutorService executor;
     private final Semaphore scrapes = new Semaphore(SCRAPES);
     private final Semaphore answers = new Semaphore(ANSWERS);
+    private final AddressShares shares = new AddressShares(REQUESTS_PER_ADDRESS);
     private final NodeMetrics metrics;
     private final Access access;
     private final ConsoleFiles console = new ConsoleFiles();
@@ -157,7 +164,13 @@ public final class AdminServer implements AutoCloseable {
         setUnlessSet("sun.net.httpserver.maxReqTime", "10");
         setUnlessSet("sun.net.httpserver.maxRspTime", "20");
         setUnlessSet("sun.net.httpserver.maxReqHeaderSize", "65536");
-        setUnlessSet("jdk.httpserver.maxConnections", "100");
+        // The reserve of file descriptors grows with the limit.
+        boolean ample = DescriptorBudget.ofProcess().limit(DescriptorBudget.Use.CLIENTS) >= AMPLE_DESCRIPTORS;
+        setUnlessSet("jdk.httpserver.maxConnections", ample ? "256" : "100");
+        // Idle connections count against the maximum, and the server closes newcomers instead of them.
+        setUnlessSet("sun.net.httpserver.maxIdleConnections", "20");
+        // Connections that send nothing are closed at the first tick after maxReqTime.
+        setUnlessSet("sun.net.httpserver.clockTick", "2000");
     }
 
     private static void setUnlessSet(String name, String value) {
@@ -188,7 +201,7 @@ public final class AdminServer implements AutoCloseable {
         // Closed last, so that a failure is answered, too.
         try (exchange) {
             try {
-                decide(exchange);
+                decideWithinShare(exchange);
             } catch (RuntimeException e) {
                 LOG.error(
                         "an admin request failed path={}",
@@ -201,8 +214,24 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private void decide(HttpExchange exchange) throws IOException {
+    private void decideWithinShare(HttpExchange exchange) throws IOException {
         exchange.getResponseHeaders().putAll(ALWAYS);
+        String address = address(exchange);
+        if (Api.LIVE.equals(exchange.getRequestURI().getPath())) {
+            decide(exchange);
+        } else if (shares.tryEnter(address)) {
+            try {
+                decide(exchange);
+            } finally {
+                shares.leave(address);
+            }
+        } else {
+            exchange.getResponseHeaders().set("Connection", "close");
+            fail(exchange, UNAVAILABLE, "this address has " + REQUESTS_PER_ADDRESS + " requests in progress; retry");
+        }
+    }
+
+    private void decide(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         Access.Headers headers = headers(exchange);
         Observed node = observed.get();
@@ -351,6 +380,7 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         exchange.getResponseHeaders().set("Content-Type", PROMETHEUS);
+        exchange.getResponseHeaders().set("Vary", "Accept-Encoding");
         if (exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(OK, -1);
             return;
@@ -361,8 +391,14 @@ public final class AdminServer implements AutoCloseable {
         }
         try {
             Exposition exposition = starting ? metrics.scrapeWhileStarting() : metrics.scrape();
-            exchange.sendResponseHeaders(OK, exposition.size());
-            try (OutputStream out = exchange.getResponseBody()) {
+            boolean gzip = Gzip.isAccepted(exchange.getRequestHeaders().get("Accept-Encoding"));
+            if (gzip) {
+                exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+            }
+            // A length of 0 asks for chunks.
+            exchange.sendResponseHeaders(OK, gzip ? 0 : exposition.size());
+            try (OutputStream body = exchange.getResponseBody();
+                    OutputStream out = gzip ? Gzip.compressing(body) : body) {
                 exposition.writeTo(out);
             }
         } finally {

@@ -8,6 +8,7 @@ import io.moldau.ops.report.Picture.Partition;
 import io.moldau.ops.report.Picture.Topic;
 import io.moldau.ops.report.TextTable;
 import io.moldau.ops.report.Words;
+import io.moldau.ops.text.PlainText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -135,7 +136,7 @@ final class GroupsCommand {
         @Override
         int run(Cluster cluster) {
             ids.forEach(cluster::deleteGroup);
-            print(Map.of("deleted", ids), "Deleted: " + String.join(", ", ids) + ".");
+            print(Map.of("deleted", ids), "Deleted: " + PlainText.line(String.join(", ", ids)) + ".");
             return DONE;
         }
     }

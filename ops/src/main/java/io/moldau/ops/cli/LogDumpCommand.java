@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.ops.json.Json;
+import io.moldau.ops.text.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ final class LogDumpCommand implements Callable<Integer> {
                                 : thing.entrySet().stream()
                                         .map(entry -> entry.getKey().equals(LogDump.KIND)
                                                 ? String.valueOf(entry.getValue())
-                                                : entry.getKey() + ": " + entry.getValue())
+                                                : PlainText.line(entry.getKey() + ": " + entry.getValue()))
                                         .collect(Collectors.joining("  ")));
     }
 }

@@ -1,13 +1,13 @@
 package io.moldau.ops.cli;
 
+import io.moldau.ops.json.JsonText;
+import io.moldau.ops.text.PlainText;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +32,6 @@ import picocli.CommandLine.Option;
 final class StopCommand implements Callable<Integer> {
 
     private static final Duration STEP = Duration.ofSeconds(1);
-    private static final Pattern REASONS = Pattern.compile("\"reasons\"\\s*:\\s*\\[([^]]*)]");
 
     private static final int MOST_REASONS = 3;
 
@@ -143,13 +142,20 @@ final class StopCommand implements Callable<Integer> {
     }
 
     private static String reasons(String body) {
-        Matcher matcher = REASONS.matcher(body);
-        if (!matcher.find()) {
-            return body;
+        Object response;
+        try {
+            response = JsonText.read(body);
+        } catch (IllegalArgumentException e) {
+            // A proxy's own page says more than the parser's complaint.
+            response = null;
         }
-        List<String> reasons = List.of(
-                matcher.group(1).replace("\",\"", "\n").replace("\"", "").split("\n", -1));
-        return reasons.stream().limit(MOST_REASONS).collect(Collectors.joining("; "))
+        if (!(response instanceof Map<?, ?> members && members.get("reasons") instanceof List<?> reasons)) {
+            return PlainText.line(body.strip());
+        }
+        return PlainText.line(reasons.stream()
+                        .limit(MOST_REASONS)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining("; ")))
                 + (reasons.size() > MOST_REASONS ? "; and more" : "");
     }
 }

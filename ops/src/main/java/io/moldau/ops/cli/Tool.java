@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.SystemTime;
 import io.moldau.ops.logging.LoggingProvider;
 import io.moldau.ops.report.QuorumReport.Address;
+import io.moldau.ops.text.PlainText;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -137,18 +138,19 @@ public final class Tool {
 
     private static int wrongUse(CommandLine.ParameterException wrong, String[] words) {
         CommandLine command = wrong.getCommandLine();
-        command.getErr().println("moldau: " + wrong.getMessage());
+        command.getErr().println(PlainText.lines("moldau: " + wrong.getMessage()));
         command.getErr().println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
         if (failure instanceof ToolException told) {
-            command.getErr().println("moldau: " + told.getMessage());
-            command.getErr().println("  " + told.remedy());
+            command.getErr().println(PlainText.line("moldau: " + told.getMessage()));
+            command.getErr().println(PlainText.line("  " + told.remedy()));
             return REFUSED;
         }
-        throw failure;
+        command.getErr().println(PlainText.stackTrace(failure));
+        return command.getCommandSpec().exitCodeOnExecutionException();
     }
 
     private static Uuid uuid(String text) {

@@ -2,6 +2,7 @@ package io.moldau.ops.cli;
 
 import io.moldau.common.time.Time;
 import io.moldau.ops.json.Json;
+import io.moldau.ops.text.PlainText;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -28,13 +29,13 @@ record ToolContext(
 
     /// Prints a value in the one form or the other.
     void print(boolean json, Map<String, ?> value, String text) {
-        out.println(json ? Json.indented(value) : text);
+        out.println(json ? Json.indented(value) : PlainText.lines(text));
         out.flush();
     }
 
     /// Says how far something is.
     void note(String text) {
-        notes.println(text);
+        notes.println(PlainText.lines(text));
         notes.flush();
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.ops.cli.Cluster.Setting;
 import io.moldau.ops.report.Picture.Partition;
 import io.moldau.ops.report.Picture.Topic;
 import io.moldau.ops.report.TextTable;
+import io.moldau.ops.text.PlainText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ record TopicReport(
                         partitionCount,
                         replicationFactor,
                         minInsync,
-                        own.isEmpty() ? "" : "\n  " + own,
+                        own.isEmpty() ? "" : "\n  " + PlainText.line(own),
                         table);
     }
 

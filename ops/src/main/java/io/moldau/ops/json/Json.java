@@ -1,5 +1,6 @@
 package io.moldau.ops.json;
 
+import io.moldau.ops.text.PlainText;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.List;
@@ -123,8 +124,8 @@ public final class Json {
                 case '\r' -> text.append("\\r");
                 case '\t' -> text.append("\\t");
                 default -> {
-                    // Also what has no form of its own, and what a script would take for the end of a line.
-                    if (c < 0x20 || c == 0x7f || c == 0x2028 || c == 0x2029 || loneSurrogate(value, i)) {
+                    // Also what has no form of its own, and what a terminal or a script would act on.
+                    if (PlainText.isControl(c) || loneSurrogate(value, i)) {
                         text.append(String.format("\\u%04x", (int) c));
                     } else {
                         text.append(c);

@@ -1,7 +1,6 @@
 package io.moldau.ops.logging;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.moldau.ops.text.PlainText;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -27,11 +26,9 @@ final class LogLine {
                 .append(' ')
                 .append(logger, logger.lastIndexOf('.') + 1, logger.length())
                 .append(" - ")
-                .append(message);
+                .append(PlainText.line(message));
         if (failure != null) {
-            var trace = new StringWriter();
-            failure.printStackTrace(new PrintWriter(trace));
-            line.append(System.lineSeparator()).append(trace.toString().stripTrailing());
+            line.append(System.lineSeparator()).append(PlainText.stackTrace(failure));
         }
         return line.toString();
     }

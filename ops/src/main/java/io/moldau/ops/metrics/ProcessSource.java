@@ -56,11 +56,11 @@ final class ProcessSource implements MetricSource {
             into.add(Metrics.DESCRIPTORS_LIMIT, budget.limit(use), label);
             // Which of the refused connections was a node's is not known.
             if (use != DescriptorBudget.Use.NODES) {
-                into.add(Metrics.DESCRIPTORS_REFUSED, budget.refusals(use), label);
+                into.add(Metrics.DESCRIPTORS_REFUSED, (double) budget.refusals(use), label);
             }
         }
-        into.add(Metrics.IDLE_FILES_CLOSED, files.closedCount());
-        into.add(Metrics.IDLE_FILES_REOPENED, files.reopenedCount());
+        into.add(Metrics.IDLE_FILES_CLOSED, (double) files.closedCount());
+        into.add(Metrics.IDLE_FILES_REOPENED, (double) files.reopenedCount());
     }
 
     /// What Linux says in a line of one of its files; nothing where there is none, or it may not be read.

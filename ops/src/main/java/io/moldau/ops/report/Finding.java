@@ -1,5 +1,6 @@
 package io.moldau.ops.report;
 
+import io.moldau.ops.text.PlainText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,9 +54,9 @@ public record Finding(Severity severity, String text, String remedy, List<Findin
     }
 
     private void lines(String indent, String word, List<String> lines) {
-        lines.add(indent + word + text);
+        lines.add(indent + word + PlainText.line(text));
         if (!remedy.isEmpty()) {
-            lines.add(indent + "  -> " + remedy);
+            lines.add(indent + "  -> " + PlainText.line(remedy));
         }
         because.forEach(cause -> cause.lines(indent + "  ", "because ", lines));
     }

@@ -1,6 +1,7 @@
 package io.moldau.ops.report;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.ops.text.PlainText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,10 +105,10 @@ public record GroupReport(Group group, List<Position> positions) {
     private String head() {
         return "group %s, %s, state %s%s, coordinator %s, members %d, lag %d\n\n"
                 .formatted(
-                        group.id(),
-                        group.type(),
+                        PlainText.line(group.id()),
+                        PlainText.line(group.type()),
                         group.state(),
-                        group.assignor().isEmpty() ? "" : ", assignor " + group.assignor(),
+                        group.assignor().isEmpty() ? "" : ", assignor " + PlainText.line(group.assignor()),
                         group.coordinator() < 0 ? "unknown" : group.coordinator(),
                         group.members().size(),
                         lag());

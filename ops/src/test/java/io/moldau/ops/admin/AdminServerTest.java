@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -513,6 +514,29 @@ class AdminServerTest {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void metricsAreCompressedForThoseWhoAcceptIt() throws Exception {
+        try (var node = node("http://127.0.0.1:0");
+                var client = HttpClient.newHttpClient()) {
+            for (String accepted : List.of("gzip", "br, GZIP;q=0.5", "gzip;q=0, identity", "identity")) {
+                var response = client.send(
+                        HttpRequest.newBuilder(uri(node, "/metrics"))
+                                .header("Accept-Encoding", accepted)
+                                .build(),
+                        BodyHandlers.ofInputStream());
+                boolean gzip = !accepted.contains("identity");
+                assertThat(response.headers().firstValue("Content-Encoding").isPresent())
+                        .as(accepted)
+                        .isEqualTo(gzip);
+                try (InputStream body = gzip ? new GZIPInputStream(response.body()) : response.body()) {
+                    assertThat(body.readAllBytes())
+                            .asString(StandardCharsets.UTF_8)
+                            .contains("process_open_fds");
+                }
+            }
         }
     }
 }

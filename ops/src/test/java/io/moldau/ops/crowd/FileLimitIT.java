@@ -83,11 +83,21 @@ class FileLimitIT {
             node.kill();
             try (var again = node.startAgain()) {
                 readAll(again);
-                again.stop();
+                descriptorMetrics(admin);
+                stop(again);
                 assertThat(again.data().resolve(".kafka_cleanshutdown")).exists();
                 assertThat(again.output()).doesNotContain("offline", "Too many open files");
             }
         }
+    }
+
+    /// A clean stop fsyncs every log that was used, which can take longer than [NodeProcess#stop] waits.
+    private static void stop(NodeProcess node) throws Exception {
+        long began = System.nanoTime();
+        ProcessHandle process = ProcessHandle.of(node.pid()).orElseThrow();
+        process.destroy();
+        process.onExit().get(10, TimeUnit.MINUTES);
+        System.out.printf("FILES stopped in %.1f s%n", (System.nanoTime() - began) / 1e9);
     }
 
     private static void createTopics(NodeProcess node) throws Exception {
@@ -140,12 +150,14 @@ class FileLimitIT {
             consumer.assign(partitions);
             var read = new HashSet<String>();
             int expected = partitions.size() + LIMIT / 2;
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LONG ? 600 : 90);
+            long began = System.nanoTime();
+            long deadline = began + TimeUnit.SECONDS.toNanos(LONG ? 600 : 90);
             while (read.size() < expected && System.nanoTime() < deadline) {
                 consumer.poll(Duration.ofMillis(200))
                         .forEach(it -> read.add(it.topic() + "-" + it.partition() + "@" + it.offset()));
             }
             assertThat(read.size()).isEqualTo(expected);
+            System.out.printf("FILES read all partitions in %.1f s%n", (System.nanoTime() - began) / 1e9);
         }
     }
 }

@@ -93,4 +93,14 @@ class LoggersTest {
                 .startsWith("1970-01-01T01:00:00.000+01:00 ERROR Main - broken")
                 .contains("java.io.IOException: disk", "\tat " + getClass().getName());
     }
+
+    @Test
+    void aClientsTextCannotForgeALine() {
+        String hostile = "a\n2026 ERROR forged\u001b[2J\u009b";
+        String line = new LogLine("HH", ZoneOffset.UTC)
+                .of(0, Level.WARN, "a.B", "group=" + hostile, new IOException(hostile, new IOException(hostile)));
+
+        assertThat(line).doesNotContain("\u001b", "\u009b", "\n2026").contains("\n\tat ", "\nCaused by: ");
+        assertThat(line.lines().findFirst()).hasValue("00 WARN B - group=a\\n2026 ERROR forged\\u001b[2J\\u009b");
+    }
 }

@@ -147,6 +147,15 @@ class ModuleRulesTest {
             .because("it costs a tenth of a second, which a starting node does not have");
 
     @ArchTest
+    static final ArchRule PARSERS_STAY_WHERE_THEY_ARE_USED = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.moldau.broker.sasl", "io.moldau.ops.json", "io.moldau.wire.generator..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.nimbusds..", "com.fasterxml..")
+            .because("a default node starts without loading them");
+
+    @ArchTest
     static final ArchRule KAFKA_IS_NOT_INSIDE = noClasses()
             .that()
             .resideOutsideOfPackage("io.moldau.ops.cli..")
