@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,23 @@ public final class StalledFsyncs {
         assertThat(arrived.tryAcquire(20, TimeUnit.SECONDS))
                 .as("an fsync began")
                 .isTrue();
+    }
+
+    /// Runs the check during each fsync of the work, until that is done.
+    ///
+    /// @return how many fsyncs there were
+    public int duringEach(CompletableFuture<?> work, Runnable check) throws InterruptedException {
+        int count = 0;
+        while (!work.isDone()) {
+            if (arrived.tryAcquire(10, TimeUnit.MILLISECONDS)) {
+                count++;
+                check.run();
+                CountDownLatch held = gate;
+                stall();
+                held.countDown();
+            }
+        }
+        return count;
     }
 
     public void release() {

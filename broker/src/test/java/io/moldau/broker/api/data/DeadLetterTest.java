@@ -17,6 +17,7 @@ import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatches;
@@ -106,6 +107,20 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
                         .append('=')
                         .append(StandardCharsets.UTF_8.decode(Objects.requireNonNull(header.value()))));
         return text.toString();
+    }
+
+    @Test
+    void aRecordTooLargeForALetterIsNotLoadedAndItsNeighboursAre() {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        var batch = new BatchBuilder().compression(Compression.GZIP);
+        for (int valueBytes : new int[] {10, 65 << 20, 10}) {
+            batch.append(1, "key".getBytes(StandardCharsets.UTF_8), new byte[valueBytes]);
+        }
+        node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
+
+        assertThat(write(new DeadRecords(6, 8, 1, true))).isDone();
+        assertThat(written()).extracting(it -> it.split(" ", -1)[0]).containsExactly("key", "-", "key");
     }
 
     @Test

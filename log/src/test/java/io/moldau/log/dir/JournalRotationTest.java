@@ -1,0 +1,59 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.storage.StalledFsyncs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JournalRotationTest {
+
+    /// The first append to a log writes a note, on an event loop.
+    @Test
+    void notesAreTakenAndKeptWhileANewJournalIsFsynced(@TempDir Path directory) throws Exception {
+        var fsyncs = new StalledFsyncs();
+        var journal = LogDirJournal.empty(fsyncs.storage(), directory);
+        journal.start();
+        var partitions = new AtomicInteger();
+        try (var threads = Executors.newCachedThreadPool()) {
+            fsyncs.stall();
+            try {
+                var rotation = CompletableFuture.runAsync(() -> run(journal::start), threads);
+                fsyncs.duringEach(rotation, () -> {
+                    var partition = new TopicPartition("t", partitions.getAndIncrement());
+                    assertThat(CompletableFuture.runAsync(
+                                    () -> run(() -> journal.dirty(partition, new Uuid(1, 1))), threads))
+                            .succeedsWithin(10, TimeUnit.SECONDS);
+                });
+                rotation.join();
+            } finally {
+                fsyncs.release();
+            }
+        }
+        journal.abandon();
+        var read = Objects.requireNonNull(LogDirJournal.read(fsyncs.storage(), directory, -1));
+        assertThat(read.summaries()).isNotEmpty().hasSize(partitions.get());
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private static void run(Step step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
