@@ -30,6 +30,10 @@ final class MetadataAdmission {
     /// The last census plus all that was admitted since: an upper bound, because removals are not subtracted.
     private @Nullable MetadataWeight estimate;
 
+    private record Census(MetadataImage image, MetadataWeight weight) {}
+
+    private @Nullable Census lastCensus;
+
     MetadataAdmission(int nodeId, MemoryShare own) {
         this.nodeId = nodeId;
         this.own = own;
@@ -38,6 +42,7 @@ final class MetadataAdmission {
     /// Another controller may have changed the metadata.
     void forget() {
         estimate = null;
+        lastCensus = null;
     }
 
     /// @param image that the result was planned on
@@ -50,7 +55,7 @@ final class MetadataAdmission {
         MetadataWeight added = MetadataWeight.addedBy(result.records(), image);
         MetadataWeight after = estimate == null ? null : estimate.plus(added);
         if (after == null || refusal(image, added, after) != null) {
-            estimate = MetadataWeight.of(image);
+            estimate = census(image);
             after = estimate.plus(added);
             String refusal = refusal(image, added, after);
             if (refusal != null && !createsOnlyInternalTopics(result.records())) {
@@ -59,7 +64,23 @@ final class MetadataAdmission {
             }
         }
         estimate = after;
+        lastCensus = null; // it would keep an old image alive
         return result;
+    }
+
+    /// A client that is refused again and again must not cost a visit of all metadata each time.
+    @SuppressWarnings("ReferenceEquality") // parts of an image that have not changed are the same objects
+    private MetadataWeight census(MetadataImage image) {
+        Census last = lastCensus;
+        if (last == null
+                || last.image().topics() != image.topics()
+                || last.image().configs() != image.configs()
+                || last.image().security() != image.security()
+                || last.image().quotas() != image.quotas()) {
+            last = new Census(image, MetadataWeight.of(image));
+            lastCensus = last;
+        }
+        return last.weight();
     }
 
     private @Nullable String refusal(MetadataImage image, MetadataWeight added, MetadataWeight after) {

@@ -13,7 +13,7 @@ import java.util.Map;
 /// @param replicas how many each broker has, by its id
 public record MetadataWeight(long topicBytes, long otherBytes, Map<Integer, Integer> replicas) {
     /// A replica that has been written to: its log, active segment and replication state.
-    public static final int REPLICA_BYTES = 5800;
+    public static final int REPLICA_BYTES = 6200;
 
     private static final int PARTITION_BYTES = 500;
     private static final int ASSIGNMENT_BYTES = 60;

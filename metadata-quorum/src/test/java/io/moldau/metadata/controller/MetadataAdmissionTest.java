@@ -102,7 +102,7 @@ class MetadataAdmissionTest {
 
     @Test
     void aFullClusterStillGetsItsInternalTopicsAndSettings() {
-        create("first", 150, SMALL_BROKER);
+        create("first", 140, SMALL_BROKER);
         create("__consumer_offsets", 50, SMALL_BROKER);
         assertThat(MetadataWeight.of(image).bytesOf(SMALL_BROKER)).isGreaterThan(1_000_000);
 

@@ -64,6 +64,7 @@ final class EncodedResponses {
     }
 
     /// A message in the one version it was encoded in.
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Encoded(short apiKey, short version, byte[] bytes) implements Message {
 
         static Encoded of(Message message, short version) {
