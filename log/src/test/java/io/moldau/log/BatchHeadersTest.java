@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -84,25 +85,33 @@ class BatchHeadersTest {
         var builder = new BatchBuilder();
         builder.appendAt(0, now, null, ByteBuffer.allocate(70), List.of(Header.of("h", new byte[2])));
         builder.appendAt(1, now + 300, ByteBuffer.allocate(3), null, List.of());
+        builder.appendAt(2, now - 20_000, ByteBuffer.allocate(64), ByteBuffer.allocate(1), List.of());
+        builder.appendAt(3, now + 1, null, ByteBuffer.allocate(100), List.of());
+        builder.appendAt(4, now, null, null, List.of());
         ByteBuffer valid = builder.build();
         for (int bit = RecordBatch.RECORDS_OFFSET * 8; bit < valid.remaining() * 8; bit++) {
             ByteBuffer batch = ByteBuffer.allocate(valid.remaining())
                     .put(valid.duplicate())
                     .flip();
             BadBatches.withChecksum(batch.put(bit / 8, (byte) (batch.get(bit / 8) ^ (1 << (bit % 8)))));
-            boolean readable = isReadable(batch);
-            assertThat(fixture.append(batch) instanceof AppendOutcome.Appended)
-                    .as("bit %d", bit)
-                    .isEqualTo(readable);
+            Long expected = maxTimestampIfReadable(batch);
+            Long stored = fixture.append(batch) instanceof AppendOutcome.Appended it ? it.maxTimestamp() : null;
+            assertThat(stored).as("bit %d", bit).isEqualTo(expected);
         }
     }
 
-    private static boolean isReadable(ByteBuffer batch) {
-        try {
-            var records = RecordBatch.at(batch).records(DecompressionLimits.DEFAULT);
-            return records.get(0).offset() == 0 && records.get(1).offset() == 1;
+    private static @Nullable Long maxTimestampIfReadable(ByteBuffer batch) {
+        long max = RecordBatch.NO_TIMESTAMP;
+        try (var records = RecordBatch.at(batch).cursor(DecompressionLimits.DEFAULT)) {
+            while (records.next()) {
+                if (records.offsetDelta() != records.index()) {
+                    return null;
+                }
+                max = Math.max(max, records.timestamp());
+            }
+            return max;
         } catch (MalformedMessageException e) {
-            return false;
+            return null;
         }
     }
 

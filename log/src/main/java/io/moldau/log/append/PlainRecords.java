@@ -12,6 +12,9 @@ final class PlainRecords {
     // A varint is read as its value in the high half and the position behind it in the low half.
     private static final long NO_VARINT = (long) Integer.MIN_VALUE << 32;
 
+    private static final long UNCOMMON = 0;
+    private static final int TOO_LONG = Integer.MIN_VALUE;
+
     private PlainRecords() {}
 
     /// The greatest timestamp of the records, at least -1, or [#INVALID].
@@ -23,6 +26,16 @@ final class PlainRecords {
         long base = batch.baseTimestamp();
         long max = RecordBatch.NO_TIMESTAMP;
         for (int i = 0; i < count; i++) {
+            long common = commonRecord(bytes, at, batchEnd, i, needsKeys);
+            if (common != UNCOMMON) {
+                long timestamp = base + value(common);
+                if (timestamp != RecordBatch.NO_TIMESTAMP && (timestamp < earliest || timestamp > latest)) {
+                    return INVALID;
+                }
+                max = Math.max(max, timestamp);
+                at = (int) common;
+                continue;
+            }
             long read = varint(bytes, at, batchEnd);
             at = (int) read;
             int size = value(read);
@@ -56,6 +69,59 @@ final class PlainRecords {
         return at == batchEnd ? max : INVALID;
     }
 
+    /// Checks a record of the usual shape with three loads instead of one for each byte: no headers, a key of less
+    /// than 64 bytes, and other numbers of one or two bytes.
+    ///
+    /// @return its timestamp delta and its end, packed as a varint is; [#UNCOMMON] for any other record
+    private static long commonRecord(ByteBuffer bytes, int start, int batchEnd, int index, boolean needsKey) {
+        if (batchEnd - start < Long.BYTES) {
+            return UNCOMMON;
+        }
+        long word = Long.reverseBytes(bytes.getLong(start));
+        int size = shortVarint(word);
+        int used = shortVarintBytes(word);
+        int bodyStart = start + used;
+        // The attributes.
+        used++;
+        int timestampDelta = shortVarint(word >>> (used * Byte.SIZE));
+        used += shortVarintBytes(word >>> (used * Byte.SIZE));
+        int offsetDelta = shortVarint(word >>> (used * Byte.SIZE));
+        used += shortVarintBytes(word >>> (used * Byte.SIZE));
+        int keyByte = (byte) (word >>> (used * Byte.SIZE));
+        int keySize = (keyByte >> 1) ^ -(keyByte & 1);
+        int valueAt = used + 1 + Math.max(keySize, 0);
+        if (size < 0
+                || size > batchEnd - bodyStart
+                || timestampDelta == TOO_LONG
+                || offsetDelta != index
+                || keyByte < 0
+                || keySize < (needsKey ? 0 : -1)
+                || valueAt + 2 > bodyStart - start + size) {
+            return UNCOMMON;
+        }
+        int end = bodyStart + size;
+        long valueWord = Short.reverseBytes(bytes.getShort(start + valueAt));
+        int valueSize = shortVarint(valueWord);
+        int headersAt = valueAt + shortVarintBytes(valueWord) + Math.max(valueSize, 0);
+        return valueSize >= -1 && headersAt == end - 1 - start && bytes.get(end - 1) == 0
+                ? (long) timestampDelta << 32 | end
+                : UNCOMMON;
+    }
+
+    /// The varint in the word's low bytes, or [#TOO_LONG] if it has more than two.
+    private static int shortVarint(long word) {
+        int bits = (int) word;
+        if ((bits & 0x8080) == 0x8080) {
+            return TOO_LONG;
+        }
+        int zigzag = (bits & 0x80) == 0 ? bits & 0x7F : (bits & 0x7F) | ((bits >>> 1) & 0x3F80);
+        return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
+    private static int shortVarintBytes(long word) {
+        return 1 + (((int) word >>> 7) & 1);
+    }
+
     private static boolean isBodyValid(ByteBuffer bytes, int start, int end, boolean needsKey) {
         int at = field(bytes, start, end, needsKey ? 0 : -1);
         at = field(bytes, at, end, -1);
@@ -77,13 +143,10 @@ final class PlainRecords {
     }
 
     private static long varint(ByteBuffer bytes, int start, int end) {
-        if (start >= end) {
-            return NO_VARINT;
-        }
-        int b = bytes.get(start);
-        int at = start + 1;
-        int zigzag = b & 0x7F;
-        for (int shift = 7; b < 0; shift += 7) {
+        int b = -1;
+        int at = start;
+        int zigzag = 0;
+        for (int shift = 0; b < 0; shift += 7) {
             if (at >= end || shift > 28) {
                 return NO_VARINT;
             }
