@@ -26,7 +26,7 @@ final class GroupWeights {
     /// A member, with its timers and a request that waits.
     static final int MEMBER_BYTES = 800;
 
-    private static final int OFFSET_BYTES = 136;
+    private static final int OFFSET_BYTES = 160;
     /// An entry of a set or map with a small value.
     private static final int ENTRY_BYTES = 56;
     /// A collection of a topic's partitions.
