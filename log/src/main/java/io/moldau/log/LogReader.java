@@ -82,6 +82,10 @@ final class LogReader {
             if (segment.baseOffset() >= bound) {
                 break;
             }
+            if (!atLeastOneBatch && !segment.file().mayHold()) {
+                // The response has other records, and ends here as it would at its size limit.
+                break;
+            }
             if (!segment.tryRetain()) {
                 return null;
             }

@@ -121,6 +121,33 @@ class FewDescriptorsTest {
     }
 
     @Test
+    void aResponseEndsWhenItHoldsHalfOfTheDescriptors(@TempDir Path directory) {
+        var budget = new DescriptorBudget(20, 0);
+        var storage = new NioLogStorage(new OpenFiles(budget, Runnable::run, Duration.ZERO));
+        var fixture = new LogFixture(storage, directory, new MockTime());
+        var response = new ArrayList<LogSlice>();
+        for (int i = 0; i < 20; i++) {
+            PartitionLog log = fixture.log(new TopicIdPartition(new Uuid(1, 2), new TopicPartition("t", i)));
+            log.appendAsLeader(
+                    fixture.batch(1),
+                    LogFixture.EPOCH,
+                    AppendOrigin.CLIENT,
+                    fixture.time().milliseconds());
+            if (log.read(0, 1 << 20, 1, i == 0) instanceof ReadOutcome.Slice(LogSlice slice)) {
+                response.add(slice);
+            }
+        }
+        assertThat(response)
+                .hasSize(20)
+                .filteredOn(slice -> slice.sizeInBytes() > 0)
+                .hasSize(8);
+        assertThat(budget.refusals(DescriptorBudget.Use.SEGMENTS)).isZero();
+
+        response.forEach(LogSlice::release);
+        fixture.dirs().close();
+    }
+
+    @Test
     void aSliceOutlivesIdleClosingAndItsTopic(@TempDir Path directory) throws IOException {
         var budget = new DescriptorBudget(20, 0);
         var storage = new NioLogStorage(new OpenFiles(budget, Runnable::run, Duration.ZERO));

@@ -38,6 +38,11 @@ public interface LogFile extends Closeable {
     /// @throws OutOfDescriptorsException if too many files are held
     default void hold() throws IOException {}
 
+    /// Whether [#hold] would be allowed now. Opens nothing.
+    default boolean mayHold() {
+        return true;
+    }
+
     /// One more [#hold] by a caller that has one.
     default void holdAgain() {}
 

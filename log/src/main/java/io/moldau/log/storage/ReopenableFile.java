@@ -170,8 +170,13 @@ final class ReopenableFile implements LogFile {
     // ---- holding
 
     @Override
+    public boolean mayHold() {
+        return holders > 0 || files.mayHold();
+    }
+
+    @Override
     public void hold() throws IOException {
-        if (holders == 0 && !files.mayHold()) {
+        if (!mayHold()) {
             throw files.refusal(firstPath, null);
         }
         use();
