@@ -87,7 +87,11 @@ final class BatchWriter {
         if (batch.hasProducerId() && (!batch.isControl() || marker != null)) {
             var completed = producers
                     .states()
-                    .append(batch, marker, environment.producerMemory().coarseNowMs());
+                    .append(
+                            batch,
+                            marker,
+                            environment.producerMemory().coarseNowMs(),
+                            !environment.producerMemory().isShort());
             if (completed != null && completed.aborted()) {
                 addAborted(active, completed);
                 // It may be the segment's first, whose file has a name that the disk does not know yet.

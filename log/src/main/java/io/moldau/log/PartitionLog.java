@@ -408,13 +408,15 @@ public final class PartitionLog {
         }
     }
 
-    /// Adds the producers that could be evicted.
-    public void addIdleProducers(IdleBytes idle, long nowMs) {
+    /// Memory is short: has the producers keep fewer batches, and adds those that could be evicted.
+    public void shrinkProducers(IdleBytes idle, long nowMs) {
         if (producers.count() == 0) {
             return;
         }
         content.lock();
         try {
+            producers.states().shrink();
+            producers.noteCount();
             producers.states().addIdle(idle, nowMs);
         } finally {
             content.unlock();

@@ -34,7 +34,10 @@ final class ProducerEviction {
         }
         lastPassMs = nowMs;
         var idle = new IdleBytes();
-        logs.get().forEach(log -> log.addIdleProducers(idle, nowMs));
+        logs.get().forEach(log -> log.shrinkProducers(idle, nowMs));
+        if (!memory.isShort()) {
+            return;
+        }
         long idleMs = memory.idleToEvictMs(idle);
         long evicted = 0;
         for (PartitionLog log : logs.get()) {

@@ -1,7 +1,6 @@
 package io.moldau.log.producer;
 
 import io.moldau.wire.record.RecordBatch;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +15,16 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
 
     static final long NO_TRANSACTION = -1L;
 
-    /// Of an entry with one batch: the object, its node in the table and its slot, with compact object headers.
-    static final int BYTES = 112;
+    /// Kept while memory is short, as in Kafka.
+    static final int BATCHES_KEPT_AT_LEAST = 5;
 
-    private static final int EARLIER_KEPT = BATCHES_KEPT - 1;
-    private static final int FIRST_EARLIER = 2;
+    /// The object, its node in the table and its slot take 112 bytes with compact object headers. It counts with five
+    /// batches from the first on, because the further batches of a known producer cannot be refused.
+    static final int BYTES = 224;
+
+    private static final int SHORT_RING = BATCHES_KEPT_AT_LEAST - 1;
+    private static final int LONG_RING = BATCHES_KEPT - 1;
     private static final int WORDS = 3;
-    private static final int ARRAY_HEADER_BYTES = 16;
 
     /// Changes only in the entry that serves for look-ups.
     long producerId;
@@ -50,9 +52,9 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
         this.producerId = producerId;
     }
 
-    /// What it takes on the heap, with its place in the table.
+    /// What it counts for in the share of the heap.
     int bytes() {
-        return earlier == null ? BYTES : BYTES + ARRAY_HEADER_BYTES + earlier.length * Long.BYTES;
+        return BYTES + Math.max(0, ringSize() - SHORT_RING) * WORDS * Long.BYTES;
     }
 
     int batchCount() {
@@ -85,7 +87,7 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
     }
 
     private long word(int batch, int word) {
-        return Objects.requireNonNull(earlier)[(head + batch) % EARLIER_KEPT * WORDS + word];
+        return Objects.requireNonNull(earlier)[(head + batch) % ringSize() * WORDS + word];
     }
 
     /// The sequence of the producer's last record, or [RecordBatch#NO_SEQUENCE].
@@ -94,8 +96,13 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
     }
 
     void addBatch(int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
+        addBatch(lastSequence, lastOffset, offsetDelta, timestamp, true);
+    }
+
+    /// @param mayGrow whether it may begin to keep more than [#BATCHES_KEPT_AT_LEAST] batches
+    void addBatch(int lastSequence, long lastOffset, int offsetDelta, long timestamp, boolean mayGrow) {
         if (count > 0) {
-            keepAsEarlier();
+            keepAsEarlier(mayGrow);
         }
         this.lastSequence = lastSequence;
         this.lastOffset = lastOffset;
@@ -104,21 +111,41 @@ final class ProducerEntry implements Comparable<ProducerEntry> {
         count++;
     }
 
-    /// The ring turns only at its full size, so it can grow by a plain copy before that.
-    private void keepAsEarlier() {
-        if (count == BATCHES_KEPT) {
-            head = (byte) ((head + 1) % EARLIER_KEPT);
+    private int ringSize() {
+        return earlier == null ? 0 : earlier.length / WORDS;
+    }
+
+    /// Keeps no more than [#BATCHES_KEPT_AT_LEAST] batches.
+    void shrink() {
+        if (ringSize() > SHORT_RING) {
+            resizeRing(SHORT_RING);
+        }
+    }
+
+    /// The oldest batches go if they do not fit.
+    private void resizeRing(int size) {
+        int before = Math.max(0, count - 1);
+        int kept = Math.min(before, size);
+        long[] ring = new long[size * WORDS];
+        for (int i = 0; i < kept * WORDS; i++) {
+            ring[i] = word(before - kept + i / WORDS, i % WORDS);
+        }
+        earlier = ring;
+        head = 0;
+        count = (byte) (count - (before - kept));
+    }
+
+    private void keepAsEarlier(boolean mayGrow) {
+        if (earlier == null) {
+            resizeRing(SHORT_RING);
+        } else if (count > ringSize() && mayGrow && ringSize() < LONG_RING) {
+            resizeRing(LONG_RING);
+        } else if (count > ringSize()) {
+            head = (byte) ((head + 1) % ringSize());
             count--;
         }
-        int at = (head + count - 1) % EARLIER_KEPT * WORDS;
-        long[] ring = earlier;
-        if (ring == null) {
-            ring = new long[FIRST_EARLIER * WORDS];
-            earlier = ring;
-        } else if (at >= ring.length) {
-            ring = Arrays.copyOf(ring, EARLIER_KEPT * WORDS);
-            earlier = ring;
-        }
+        int at = (head + count - 1) % ringSize() * WORDS;
+        long[] ring = Objects.requireNonNull(earlier);
         ring[at] = (long) lastSequence << Integer.SIZE | Integer.toUnsignedLong(offsetDelta);
         ring[at + 1] = lastOffset;
         ring[at + 2] = timestamp;

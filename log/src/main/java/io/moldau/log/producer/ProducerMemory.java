@@ -7,7 +7,7 @@ import io.moldau.common.memory.MemoryUse;
 ///
 /// A producer that is forgotten while it still retries a batch gets that batch appended twice. So only producers that
 /// have been idle for a minimum time are evicted, from 80 % of the share on, and at 100 % leaders refuse new ones.
-/// Replication, recovery and the growth of known producers cannot be refused: beyond 125 % the longest idle producers
+/// Replication and recovery cannot be refused: beyond 125 % the longest idle producers
 /// are evicted whatever their age.
 public final class ProducerMemory {
     /// The longest default of the clients' delivery timeouts, which is librdkafka's.
@@ -15,7 +15,7 @@ public final class ProducerMemory {
 
     private static final int TARGET_PERCENT = 70;
     private static final int EVICT_PERCENT = 80;
-    private static final int HARD_TARGET_PERCENT = 110;
+    private static final int HARD_TARGET_PERCENT = 95;
     private static final int HARD_PERCENT = 125;
 
     /// A log that is opened keeps this much whatever the others hold.
@@ -95,6 +95,7 @@ public final class ProducerMemory {
         if (states.bytes() <= free) {
             return free;
         }
+        states.shrink();
         share.countEvictions(states.evictLoadedIdle(nowMs, minIdleMs));
         long most = Math.max(LEAST_LOADED_BYTES, percent(HARD_PERCENT) - share.used());
         if (states.bytes() > most) {

@@ -214,9 +214,9 @@ public final class ProducerSnapshot {
         long timestamp = entry.timestamp(0);
         entry.clearBatches();
         for (int i = 0; i < batches; i++) {
-            table.addBatch(entry, buffer.getInt(), buffer.getLong(), buffer.getInt(), buffer.getLong());
+            table.addBatch(entry, buffer.getInt(), buffer.getLong(), buffer.getInt(), buffer.getLong(), true);
         }
-        table.addBatch(entry, lastSequence, lastOffset, offsetDelta, timestamp);
+        table.addBatch(entry, lastSequence, lastOffset, offsetDelta, timestamp, true);
     }
 
     private static long crc(byte[] content) {

@@ -180,23 +180,25 @@ public final class ProducerStates {
     /// @param marker the content of a control batch, null for data
     /// @return the transaction this batch ended, if any
     public @Nullable CompletedTransaction append(RecordBatch batch, @Nullable EndTransactionMarker marker) {
-        return append(batch, marker, Math.max(0, batch.maxTimestamp()));
+        return append(batch, marker, Math.max(0, timeOf(batch)), true);
     }
 
     /// The same for a batch that is appended now. Its own time is the client's, and says nothing about idleness.
     ///
     /// @param nowMs by the monotonic clock
-    public @Nullable CompletedTransaction append(RecordBatch batch, @Nullable EndTransactionMarker marker, long nowMs) {
+    /// @param mayGrow false while memory is short: the producer then keeps as few batches as in Kafka
+    public @Nullable CompletedTransaction append(
+            RecordBatch batch, @Nullable EndTransactionMarker marker, long nowMs, boolean mayGrow) {
         var entry = producers.getOrAdd(batch.producerId());
         entry.seenMs = nowMs;
         entry.enterEpoch(batch.producerEpoch());
         if (batch.isTransactional()) {
             endVerification(batch);
         }
-        long timestamp = batch.maxTimestamp();
+        long timestamp = timeOf(batch);
         if (marker == null) {
             long lastOffset = batch.lastOffset();
-            producers.addBatch(entry, batch.lastSequence(), lastOffset, batch.lastOffsetDelta(), timestamp);
+            producers.addBatch(entry, batch.lastSequence(), lastOffset, batch.lastOffsetDelta(), timestamp, mayGrow);
             entry.lastTimestamp = timestamp;
             if (batch.isTransactional() && entry.currentTxnFirstOffset == ProducerEntry.NO_TRANSACTION) {
                 entry.currentTxnFirstOffset = batch.baseOffset();
@@ -215,6 +217,11 @@ public final class ProducerStates {
         var completed = new CompletedTransaction(batch.producerId(), firstOffset, batch.lastOffset(), !marker.commit());
         unreplicated.addLast(completed);
         return completed;
+    }
+
+    /// Older releases stored batches whose greatest timestamp was unset; their producers must not count as expired.
+    private static long timeOf(RecordBatch batch) {
+        return batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP ? batch.baseTimestamp() : batch.maxTimestamp();
     }
 
     /// What was asked under before is worth nothing from here on. A marker in the epoch of the question is the end of
@@ -263,6 +270,11 @@ public final class ProducerStates {
     /// The heap that the producers take, with those that wait for the verification of a transaction.
     public long bytes() {
         return producers.bytes() + verifications.bytes();
+    }
+
+    /// Has every producer keep as few batches as in Kafka.
+    public void shrink() {
+        producers.shrink();
     }
 
     /// Adds the producers that could be evicted.

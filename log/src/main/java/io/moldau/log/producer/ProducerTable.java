@@ -43,10 +43,20 @@ final class ProducerTable {
     }
 
     /// Adds a batch to an entry of this table.
-    void addBatch(ProducerEntry entry, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
+    void addBatch(
+            ProducerEntry entry, int lastSequence, long lastOffset, int offsetDelta, long timestamp, boolean mayGrow) {
         int before = entry.bytes();
-        entry.addBatch(lastSequence, lastOffset, offsetDelta, timestamp);
+        entry.addBatch(lastSequence, lastOffset, offsetDelta, timestamp, mayGrow);
         bytes += entry.bytes() - before;
+    }
+
+    /// Has every producer keep fewer batches.
+    void shrink() {
+        for (var entry : entries.values()) {
+            bytes -= entry.bytes();
+            entry.shrink();
+            bytes += entry.bytes();
+        }
     }
 
     /// Removes the matching ones, unless they have an open transaction.

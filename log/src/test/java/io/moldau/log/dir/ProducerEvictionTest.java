@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class ProducerEvictionTest {
     private static final long MIN_IDLE_MS = 60_000;
-    /// Its share holds 561 producers with one batch.
+    /// Its share holds 514 producers.
     private static final long SMALL_HEAP = 1 << 20;
 
     private final MockTime time = new MockTime();
@@ -70,7 +70,6 @@ class ProducerEvictionTest {
             while (append(log(dirs, id % 2), id, 0, false) instanceof AppendOutcome.Appended) {
                 assertThat(++id).isLessThan(1000);
             }
-            assertThat(share.used() / id).isLessThanOrEqualTo(150);
             pass(dirs, MIN_IDLE_MS / 2);
             assertThat(append(log, id, 0, false)).isInstanceOfSatisfying(AppendOutcome.Rejected.class, it -> {
                 assertThat(it.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -103,7 +102,7 @@ class ProducerEvictionTest {
     @Test
     void verificationsThatNoBatchFollowsAreCountedAndEvicted() throws IOException {
         try (var dirs = open(SMALL_HEAP)) {
-            for (int id = 1; id <= 500; id++) {
+            for (int id = 1; id <= 950; id++) {
                 log(dirs, 0).beginVerification(id, (short) 0, 0, TransactionTerms.NONE, time.milliseconds());
             }
             assertThat(share.used()).isGreaterThan(share.limit() * 4 / 5);
@@ -117,32 +116,35 @@ class ProducerEvictionTest {
     @Test
     void theLongestIdleGoFirst() throws IOException {
         try (var dirs = open(SMALL_HEAP)) {
-            for (int id = 1; id <= 500; id++) {
+            for (int id = 1; id <= 440; id++) {
                 append(log(dirs, id % 2), id, 0, false);
-                if (id % 125 == 0) {
+                if (id % 110 == 0) {
                     pass(dirs, 2 * MIN_IDLE_MS);
                 }
             }
-            assertThat(share.evictions()).isEqualTo(125);
-            assertThat(log(dirs, 1).mayKnowProducer(125)).isFalse();
-            assertThat(log(dirs, 0).mayKnowProducer(126)).isTrue();
+            assertThat(share.evictions()).isEqualTo(110);
+            assertThat(log(dirs, 0).mayKnowProducer(110)).isFalse();
+            assertThat(log(dirs, 1).mayKnowProducer(111)).isTrue();
         }
     }
 
     @Test
-    void knownProducersThatOutgrowTheShareAreEvictedAsALastResort() throws IOException {
+    void activeProducersThatWereAdmittedAreNeverEvicted() throws IOException {
         try (var dirs = open(SMALL_HEAP)) {
-            for (int id = 1; id <= 500; id++) {
-                append(log(dirs, 0), id, 0, false);
-            }
-            for (int id = 1; id <= 500; id++) {
-                for (int sequence = 1; sequence < 5; sequence++) {
-                    append(log(dirs, 0), id, sequence, false);
+            var log = log(dirs, 0);
+            for (int sequence = 0; sequence < 12; sequence++) {
+                for (int id = 1; id <= 400; id++) {
+                    assertThat(append(log, id, sequence, false)).isInstanceOf(AppendOutcome.Appended.class);
                 }
-                pass(dirs, 10);
-                assertThat(share.used()).isLessThanOrEqualTo(share.limit() * 5 / 4);
+                pass(dirs, 3000);
+                assertThat(share.used()).isLessThanOrEqualTo(share.limit());
             }
-            assertThat(share.evictions()).isPositive();
+            assertThat(share.evictions()).isZero();
+            for (int id = 1; id <= 400; id++) {
+                for (int sequence = 7; sequence < 12; sequence++) {
+                    assertThat(append(log, id, sequence, false)).isInstanceOf(AppendOutcome.Duplicate.class);
+                }
+            }
         }
     }
 

@@ -6,11 +6,12 @@ public enum Claim {
     /// A new group, transactional id or partition: admitted within its share.
     NEW(0),
     /// One that exists gets larger, as by a member or an offset.
-    GROWTH(48),
+    GROWTH(52),
     /// One that exists goes on working, which may make it larger.
-    UPKEEP(55);
+    UPKEEP(58);
 
-    /// Beyond its share it is admitted while all such state together takes at most this much of the heap.
+    /// Beyond its share it is admitted while all such state, with the producer states, takes at most this much of the
+    /// heap.
     final int statePercent;
 
     Claim(int statePercent) {

@@ -71,7 +71,12 @@ public final class MemoryBudget {
         long state = bytes;
         for (int i = 0; i < shares.size(); i++) {
             MemoryShare share = shares.get(i);
-            state += share.use().area == MemoryUse.Area.STATE ? share.used() : 0;
+            if (share.use().area == MemoryUse.Area.STATE) {
+                state += share.used();
+            } else if (share.use() == MemoryUse.PRODUCER_STATES) {
+                // Half of what they count for is kept for batches that most never send.
+                state += share.used() / 2;
+            }
         }
         return state <= dividedHeapBytes * claim.statePercent / 100
                 || share(use).fits(bytes);

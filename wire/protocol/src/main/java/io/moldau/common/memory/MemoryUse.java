@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// What clients can make a node hold in memory, and the percentage that is set aside for it.
 public enum MemoryUse {
-    PRODUCER_STATES(Area.HEAP, 12),
+    PRODUCER_STATES(Area.HEAP, 22),
     /// The metadata, and this node's replicas with their active segments.
     PARTITIONS(Area.STATE, 8),
     /// The segments before the active ones.

@@ -22,16 +22,16 @@ class MemoryBudgetTest {
         offsets.reserve(50 * PERCENT);
         assertThat(groups.limit()).isEqualTo(3 * PERCENT);
         assertThat(budget.largestLimit(MemoryUse.GROUPS)).isEqualTo(23 * PERCENT);
-        assertThat(budget.share(MemoryUse.PRODUCER_STATES).limit()).isEqualTo(12 * PERCENT);
+        assertThat(budget.share(MemoryUse.PRODUCER_STATES).limit()).isEqualTo(22 * PERCENT);
     }
 
     @Test
     void whatExistsIsRefusedLaterThanWhatIsNew() {
         budget.share(MemoryUse.GROUPS).reserve(23 * PERCENT);
         assertThat(budget.admits(MemoryUse.GROUPS, Claim.NEW, 1)).isFalse();
-        assertThat(budget.admits(MemoryUse.GROUPS, Claim.GROWTH, 25 * PERCENT)).isTrue();
-        assertThat(budget.admits(MemoryUse.GROUPS, Claim.GROWTH, 26 * PERCENT)).isFalse();
-        assertThat(budget.admits(MemoryUse.GROUPS, Claim.UPKEEP, 26 * PERCENT)).isTrue();
+        assertThat(budget.admits(MemoryUse.GROUPS, Claim.GROWTH, 29 * PERCENT)).isTrue();
+        assertThat(budget.admits(MemoryUse.GROUPS, Claim.GROWTH, 30 * PERCENT)).isFalse();
+        assertThat(budget.admits(MemoryUse.GROUPS, Claim.UPKEEP, 30 * PERCENT)).isTrue();
 
         budget.share(MemoryUse.GROUPS).reserve(40 * PERCENT);
         assertThat(budget.admits(MemoryUse.GROUPS, Claim.UPKEEP, 1)).isFalse();
