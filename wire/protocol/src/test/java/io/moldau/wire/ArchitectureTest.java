@@ -77,13 +77,16 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
 
-    /// HostPattern reads addresses that are written as numbers; it looks up no name.
+    /// HostPattern reads addresses that are written as numbers; it looks up no name. ProcessDescriptors reads the
+    /// limit of this process once.
     @ArchTest
     static final ArchRule nothingHereOpensAFileOrASocket = noClasses()
             .that()
             .resideInAnyPackage(COMMON, PROTOCOL, RECORD, MESSAGE)
             .and()
             .doNotBelongToAnyOf(FileRecords.class, DurableDirectories.class, HostPattern.class)
+            .and()
+            .doNotHaveFullyQualifiedName("io.moldau.common.os.ProcessDescriptors")
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.net..", "java.nio.channels..", "java.nio.file..")
                     .or(fileClass()));
