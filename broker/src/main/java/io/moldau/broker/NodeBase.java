@@ -11,6 +11,7 @@ import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.net.NetworkMemory;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.common.hazard.Hazards;
+import io.moldau.common.os.DescriptorBudget;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.TimerThread;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -98,7 +99,10 @@ record NodeBase(
                 background,
                 network,
                 loops,
-                new NetworkMemory(services.memory(), loops::pooledBytes),
+                new NetworkMemory(
+                        services.memory(),
+                        loops::pooledBytes,
+                        () -> DescriptorBudget.ofProcess().refusals(DescriptorBudget.Use.SEGMENTS)),
                 tls,
                 peers,
                 new NodeListeners(config, settings, tls),

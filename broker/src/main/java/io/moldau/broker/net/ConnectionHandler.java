@@ -173,6 +173,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return stalls;
     }
 
+    /// How often a read or write of a segment was refused for lack of file descriptors.
+    long fileRefusals() {
+        return shared.memory().fileRefusals.getAsLong();
+    }
+
     long responsesSent() {
         return responsesSent;
     }

@@ -125,6 +125,8 @@ final class ConnectionStalls {
     }
 
     private final class Responses implements MemoryWatch.Holding {
+        private long fileRefusals = connection.fileRefusals();
+
         @Override
         public boolean isHeld() {
             return responses.isPeerBehind();
@@ -135,15 +137,19 @@ final class ConnectionStalls {
             return responses.progress();
         }
 
+        /// An unsent response also keeps its segment files open.
         @Override
         public boolean isNeeded() {
-            return unsent.isShort();
+            long before = fileRefusals;
+            fileRefusals = connection.fileRefusals();
+            return fileRefusals != before || unsent.isShort();
         }
 
         @Override
         public void stalled() {
             unsent.share().countEvictions(1);
-            connection.drop(Closed.MEMORY, "the peer has not read its responses" + STALLED);
+            connection.drop(
+                    Closed.MEMORY, "the peer has not read its responses" + STALLED + ", or file descriptors are");
         }
     }
 }

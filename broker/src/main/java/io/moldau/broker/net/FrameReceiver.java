@@ -30,8 +30,9 @@ final class FrameReceiver {
     /// come, so that a length alone cannot claim more.
     private static final int EAGER_FRAME_BYTES = 4 * 1024 * 1024;
 
-    /// A stranger's frame is received in smaller steps.
-    private static final int STRANGERS_EAGER_BYTES = 4096;
+    /// Before a login, or when half of the memory is taken, a buffer begins so small and grows with what has come.
+    /// Peers that send lengths and nothing else can then not take the other half.
+    private static final int CAUTIOUS_BYTES = 4096;
 
     private final ReceiveAllocator receive;
     private final ConnectionMemory memory;
@@ -160,17 +161,8 @@ final class FrameReceiver {
 
     /// Copies the beginning of a frame to a buffer of its own, which the next reads fill.
     private Next receiveRest(ByteBuf buffer, int needed) {
-        int eager = memory.isStrangers() ? STRANGERS_EAGER_BYTES : EAGER_FRAME_BYTES;
-        boolean grows = buffer.readableBytes() >= eager;
-        int capacity =
-                grows && !memory.isStrangers() ? needed : Math.min(needed, Math.max(eager, 2 * buffer.readableBytes()));
-        if (!grows) {
-            releaseReserved();
-        }
-        // Frames that fill the share together and all have to grow would wait for each other: one at a time may
-        // exceed it.
-        RequestMemory pool = memory.frames();
-        if (!(grows ? pool.tryOverdraw(capacity, pool.limit() + reserved) : pool.tryReserve(capacity))) {
+        int capacity = reserve(needed, buffer.readableBytes());
+        if (capacity == 0) {
             return Next.NO_MEMORY;
         }
         int before = reserved;
@@ -184,6 +176,24 @@ final class FrameReceiver {
         reserved = capacity;
         memory.release(before);
         return Next.INCOMPLETE;
+    }
+
+    /// @return the capacity that was reserved for the frame's next buffer, 0 if there is no memory
+    private int reserve(int needed, int received) {
+        RequestMemory pool = memory.frames();
+        int doubled = (int) Math.min(needed, Math.max(CAUTIOUS_BYTES, 2L * received));
+        if (reserved >= CAUTIOUS_BYTES && received >= reserved) {
+            int capacity = received >= EAGER_FRAME_BYTES && !memory.isStrangers() ? needed : doubled;
+            // Frames that fill the share together and all have to grow would wait for each other: one at a time may
+            // exceed it.
+            return pool.tryOverdraw(capacity, pool.limit() + reserved) ? capacity : 0;
+        }
+        releaseReserved();
+        int eager = Math.max(doubled, Math.min(needed, EAGER_FRAME_BYTES));
+        if (!memory.isStrangers() && pool.share().tryReserveWithin(eager, pool.limit() / 2)) {
+            return eager;
+        }
+        return pool.tryReserve(doubled) ? doubled : 0;
     }
 
     private void releaseReserved() {

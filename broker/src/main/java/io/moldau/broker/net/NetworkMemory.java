@@ -21,10 +21,17 @@ public final class NetworkMemory {
     final UnsentMemory unsent;
     final MemoryShare connections;
     final long largestFrameBytes;
+    final LongSupplier fileRefusals;
     private final AtomicLong warnedInSecond = new AtomicLong(Long.MIN_VALUE);
 
     /// @param usedDirectBytes the direct memory that is allocated now
     public NetworkMemory(MemoryBudget budget, LongSupplier usedDirectBytes) {
+        this(budget, usedDirectBytes, () -> 0);
+    }
+
+    /// @param fileRefusals counts the reads and writes of segments that found no file descriptor
+    public NetworkMemory(MemoryBudget budget, LongSupplier usedDirectBytes, LongSupplier fileRefusals) {
+        this.fileRefusals = fileRefusals;
         this.clients = new Pools(
                 new RequestMemory(budget.share(MemoryUse.REQUESTS)),
                 new RequestMemory(budget.share(MemoryUse.DECODED_REQUESTS)));

@@ -333,9 +333,8 @@ class ConnectionHandlerTest {
         var channels = List.of(connect(NetworkConfig.DEFAULTS), connect(NetworkConfig.DEFAULTS));
         channels.forEach(it -> it.writeInbound(Unpooled.wrappedBuffer(large, 0, 100)));
         channels.forEach(it -> it.writeInbound(Unpooled.wrappedBuffer(large, 100, begun - 100)));
-        assertThat(memory.used())
-                .as("one has grown, and the one that waits still counts")
-                .isEqualTo(large.length + (4 << 20));
+        assertThat(memory.used()).as("only one exceeds the share").isLessThanOrEqualTo(memory.limit() + large.length);
+        assertThat(memory.isContended()).isTrue();
         for (EmbeddedChannel channel : channels) {
             channel.runPendingTasks();
             channel.writeInbound(Unpooled.wrappedBuffer(large, begun, large.length - begun));
@@ -343,6 +342,24 @@ class ConnectionHandlerTest {
         assertThat(produced).hasSize(2);
         assertThat(memory.used()).isZero();
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void lengthsAloneDoNotKeepProducersWaiting() {
+        List<EmbeddedChannel> channels = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            channels.add(connect(NetworkConfig.DEFAULTS));
+            channels.getLast()
+                    .writeInbound(Unpooled.wrappedBuffer(
+                            ByteBuffer.allocate(4).putInt(2 << 20).array()));
+        }
+        channels.add(connect(NetworkConfig.DEFAULTS));
+        byte[] frame = produce(1, new byte[1 << 20]);
+        channels.getLast().writeInbound(Unpooled.wrappedBuffer(frame, 0, 100));
+        channels.getLast().writeInbound(Unpooled.wrappedBuffer(frame, 100, frame.length - 100));
+        assertThat(produced).hasSize(1);
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        assertThat(memory.used()).isZero();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.moldau.broker.api.data;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.Sendfile;
+import io.moldau.common.os.DescriptorBudget;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.FileRecords;
 import io.moldau.wire.protocol.RecordBytes;
@@ -86,5 +87,11 @@ final class FileReads {
             case FileRecords inFile -> inFile.release();
             default -> {}
         }
+    }
+
+    /// Whether a response that is sent from that many files may have another. Each stays open until the client has
+    /// read it, and one slow client must not hold the descriptors that all others need.
+    boolean maySendMore(int files) {
+        return files < DescriptorBudget.ofProcess().limit(DescriptorBudget.Use.SEGMENTS) / 16;
     }
 }

@@ -313,8 +313,9 @@ final class PendingFetch implements Runnable {
         // A follower that serves consumers must not learn of what is committed half a second late.
         boolean highWatermarkMatters =
                 terms.isFollower() && services.readReplicas().isOn();
+        int files = 0;
         for (int left = session.queue().size(); left > 0; left--) {
-            long budget = terms.maxBytes() - total;
+            long budget = files > 0 && !services.files().maySendMore(files) ? 0 : terms.maxBytes() - total;
             if (budget <= 0 && total > 0 && !terms.full()) {
                 break; // the others are first in the queue next time
             }
@@ -326,6 +327,11 @@ final class PendingFetch implements Runnable {
             var found = new Found(entry, read(entry, maxBytes, total, mayWaitForDisk));
             all.add(found);
             total += found.bytes();
+            if (found.read() instanceof PartitionRead.Data data
+                    && data.records() instanceof LogSlice
+                    && found.bytes() > 0) {
+                files++;
+            }
             decisive |= found.isDecisive(terms.isFollower(), highWatermarkMatters);
         }
         if (!over && !session.isClosed() && !decisive && total < terms.minBytes()) {
