@@ -1,6 +1,5 @@
 package io.moldau.broker.config;
 
-import io.moldau.broker.replica.ThrottledReplicas;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigSchema;
 import io.moldau.common.config.ConfigType;
@@ -302,7 +301,7 @@ public final class TopicConfigKeys {
 
     /// KIP-73: `*`, or pairs of partition and broker.
     static String throttledReplicas(List<String> value) {
-        return ThrottledReplicas.isValid(value)
+        return value.equals(List.of("*")) || value.stream().allMatch(pair -> ThrottledReplica.parse(pair) != null)
                 ? ""
                 : "it must be * or a list of [partition]:[broker], each from 0 to " + Integer.MAX_VALUE;
     }
