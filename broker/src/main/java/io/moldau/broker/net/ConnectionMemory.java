@@ -40,14 +40,14 @@ final class ConnectionMemory {
         return stranger ? network.unauthenticated : pools.decoded();
     }
 
-    /// The most that one request may decode to.
+    /// The most that one request may decode to. Alone it may exceed the share: tools describe all topics at once.
     long largestDecodedBytes() {
         return stranger
                 ? Math.min(
                                 network.unauthenticated.limit(),
                                 network.clients.decoded().limit())
                         / 2
-                : network.clients.decoded().limit();
+                : network.clients.decoded().limit() * 3 / 2;
     }
 
     long largestFrameBytes() {

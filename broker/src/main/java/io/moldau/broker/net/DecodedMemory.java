@@ -62,6 +62,11 @@ final class DecodedMemory implements DecodeMeter {
         charge((long) length * weightOfBytes);
     }
 
+    /// Whether the request that is being decoded could ever have that much more.
+    boolean couldCharge(long bytes) {
+        return bytes == 0 || cost + bytes <= memory.largestDecodedBytes();
+    }
+
     /// Adds to the cost of the request that is being decoded.
     ///
     /// @throws Exceeded if there is no memory for it

@@ -143,7 +143,9 @@ final class RequestDispatcher {
             long startedNanos =
                     allowances.request() == null ? 0 : connection.deadlines().nowNanos();
             Message message = RequestRouter.decode(api, apiVersion, body);
-            decoded.charge(RequestCosts.extraBytes(message));
+            long extraBytes = RequestCosts.extraBytes(message);
+            boolean affordable = decoded.couldCharge(extraBytes);
+            decoded.charge(affordable ? extraBytes : 0);
             request = new ServerRequest(
                     connection, api, apiVersion, correlationId, clientId, receivedNanos, length, reserved);
             request.addDecodedBytes(decoded.end());
@@ -155,7 +157,11 @@ final class RequestDispatcher {
             if (api == ApiKey.API_VERSIONS && RequestRouter.isVersionKnown(api, apiVersion)) {
                 client.login().versionsTold();
             }
-            router.handle(request, message);
+            if (affordable) {
+                router.handle(request, message);
+            } else {
+                router.refuse(request, message, new ApiException(Errors.INVALID_REQUEST, countTooLarge(api)));
+            }
             if (!request.isAnswered()) {
                 request.handled(connection.deadlines().nowNanos());
                 if (RequestCosts.waitsInGroup(api)) {
@@ -187,12 +193,17 @@ final class RequestDispatcher {
         }
     }
 
-    /// With an error where the API's response has a place for one; otherwise only by closing the connection.
-    private @Nullable Refusal refuseAsTooLarge(ApiKey api, short apiVersion, int correlationId, long receivedNanos) {
+    /// @return the cause and the remedy
+    private String countTooLarge(ApiKey api) {
         memory.decoded().share().countRefusal();
-        String reason = "The " + api + " request needs more than the " + memory.largestDecodedBytes()
+        return "The " + api + " request needs more than the " + memory.largestDecodedBytes()
                 + " bytes of heap that this node has for one request. Name fewer items in each request, or restart"
                 + " the node with a larger MOLDAU_HEAP.";
+    }
+
+    /// With an error where the API's response has a place for one; otherwise only by closing the connection.
+    private @Nullable Refusal refuseAsTooLarge(ApiKey api, short apiVersion, int correlationId, long receivedNanos) {
+        String reason = countTooLarge(api);
         Message response = memory.isStrangers()
                 ? null
                 : ErrorResponses.of(api, apiVersion, new ApiException(Errors.INVALID_REQUEST, reason));

@@ -10,8 +10,18 @@ public final class RequestCosts {
     /// An element of an array: its object, its counterpart in the response, and an error message.
     public static final int ELEMENT_BYTES = 256;
 
-    /// The settings of one resource in a response.
-    private static final int SETTINGS_BYTES = 4096;
+    /// One setting in a response, and its synonyms.
+    private static final int SETTING_BYTES = 80;
+
+    private static final int SYNONYMS_BYTES = 80;
+
+    /// Upper bounds on the number of settings of a topic or group, and of a broker or its loggers.
+    private static final int SETTINGS_OF_TOPIC = 40;
+
+    private static final int SETTINGS_OF_BROKER = 1000;
+
+    private static final byte BROKER = 4;
+    private static final byte BROKER_LOGGER = 8;
 
     private RequestCosts() {}
 
@@ -24,10 +34,19 @@ public final class RequestCosts {
     /// What the response takes beyond [#ELEMENT_BYTES] for each element of the request.
     public static long extraBytes(Message request) {
         return switch (request) {
-            case DescribeConfigsRequestData it -> (long) it.resources().size() * SETTINGS_BYTES;
-            case CreateTopicsRequestData it -> (long) it.topics().size() * SETTINGS_BYTES;
+            case DescribeConfigsRequestData it ->
+                it.resources().stream().mapToLong(RequestCosts::settingsOf).sum()
+                        * (SETTING_BYTES + (it.includeSynonyms() ? SYNONYMS_BYTES : 0));
+            case CreateTopicsRequestData it -> (long) it.topics().size() * SETTINGS_OF_TOPIC * SETTING_BYTES;
             default -> 0;
         };
+    }
+
+    private static int settingsOf(DescribeConfigsRequestData.DescribeConfigsResource resource) {
+        boolean ofBroker = resource.resourceType() == BROKER || resource.resourceType() == BROKER_LOGGER;
+        int all = ofBroker ? SETTINGS_OF_BROKER : SETTINGS_OF_TOPIC;
+        var keys = resource.configurationKeys();
+        return keys == null || keys.isEmpty() ? all : Math.min(all, keys.size());
     }
 
     /// Whether a waiting request counts as state of its group instead. It waits for other members' requests, which

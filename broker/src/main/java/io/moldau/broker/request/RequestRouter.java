@@ -24,13 +24,17 @@ public final class RequestRouter {
             try {
                 handler.handle(context, request);
             } catch (ApiException failure) {
-                metrics.requestFailed(api, context.apiVersion(), failure.error());
-                Message response = handler.errorResponse(context, request, failure);
-                if (response == null) {
-                    context.disconnect(api + " failed with " + failure.error() + ": " + failure.getMessage());
-                } else {
-                    context.respond(response);
-                }
+                refuse(context, message, failure, metrics);
+            }
+        }
+
+        void refuse(RequestContext context, Message message, ApiException failure, RequestMetrics metrics) {
+            metrics.requestFailed(api, context.apiVersion(), failure.error());
+            Message response = handler.errorResponse(context, type.cast(message), failure);
+            if (response == null) {
+                context.disconnect(api + " failed with " + failure.error() + ": " + failure.getMessage());
+            } else {
+                context.respond(response);
             }
         }
     }
@@ -90,11 +94,20 @@ public final class RequestRouter {
 
     /// The second half of [#dispatch].
     public void handle(RequestContext context, Message request) {
+        routeOf(context).handle(context, request, metrics);
+    }
+
+    /// Responds with the failure, without handling the request.
+    public void refuse(RequestContext context, Message request, ApiException failure) {
+        routeOf(context).refuse(context, request, failure, metrics);
+    }
+
+    private Route<?> routeOf(RequestContext context) {
         Route<?> route = routes.get(context.apiKey());
         if (route == null) {
             throw new IllegalArgumentException(context.apiKey() + " has no handler");
         }
-        route.handle(context, request, metrics);
+        return route;
     }
 
     /// Collects the routes.

@@ -384,7 +384,7 @@ class ConnectionHandlerTest {
     @Test
     void aRequestThatDecodesToMoreThanItsShareIsRefused() {
         useSmallHeap();
-        assertDropped(describe(1, 30_000, false).array(), RequestMetrics.Closed.MEMORY);
+        assertDropped(describe(1, 40_000, false).array(), RequestMetrics.Closed.MEMORY);
         assertThat(network.clients.decoded().share().refusals()).isEqualTo(1);
         assertThat(network.clients.decoded().used()).isZero();
     }

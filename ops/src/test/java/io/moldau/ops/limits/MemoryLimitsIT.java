@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -102,6 +103,19 @@ class MemoryLimitsIT {
             assertThat(client.call(ApiKey.FETCH, 12, Growth.fetch(100_000), FetchResponseData.class)
                             .errorCode())
                     .isEqualTo(Errors.INVALID_REQUEST.code());
+
+            var spellings = IntStream.range(0, 900)
+                    .mapToObj(zeros -> new DescribeConfigsRequestData.DescribeConfigsResource()
+                            .setResourceType((byte) 4)
+                            .setResourceName("0".repeat(zeros) + "1")
+                            .setConfigurationKeys(null))
+                    .toList();
+            var ofBroker =
+                    new DescribeConfigsRequestData().setIncludeSynonyms(true).setResources(spellings);
+            assertThat(client.call(ApiKey.DESCRIBE_CONFIGS, 4, ofBroker, DescribeConfigsResponseData.class)
+                            .results())
+                    .hasSize(900)
+                    .allSatisfy(result -> assertThat(result.errorMessage()).contains("Name fewer items"));
 
             var partitions = Collections.nCopies(1_500_000, new ProduceRequestData.PartitionProduceData());
             client.send(

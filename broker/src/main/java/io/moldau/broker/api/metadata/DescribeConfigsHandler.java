@@ -22,6 +22,7 @@ import io.moldau.wire.message.DescribeConfigsResponseData;
 import io.moldau.wire.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import io.moldau.wire.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import io.moldau.wire.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,18 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
             results.add(result(context.rights(), resource, request, image));
         }
         context.respond(new DescribeConfigsResponseData().setResults(results));
+    }
+
+    @Override
+    public Message errorResponse(RequestContext context, DescribeConfigsRequestData request, ApiException failure) {
+        return new DescribeConfigsResponseData()
+                .setResults(request.resources().stream()
+                        .map(resource -> new DescribeConfigsResult()
+                                .setResourceType(resource.resourceType())
+                                .setResourceName(resource.resourceName())
+                                .setErrorCode(failure.error().code())
+                                .setErrorMessage(failure.getMessage()))
+                        .toList());
     }
 
     private DescribeConfigsResult result(
