@@ -14,7 +14,7 @@ public record SharePartitionKey(String groupId, Uuid topicId, int partition) {
 
     /// The partition of [ShareStateTopic#NAME], which has so many, whose leader coordinates this one.
     int statePartition(int partitions) {
-        return KeyHash.partitionFor(toString(), partitions);
+        return KeyHash.partitionFor(groupId, ":" + topicId + ":" + partition, partitions);
     }
 
     /// Whether the text is that of a key. Only the group's name may have colons.

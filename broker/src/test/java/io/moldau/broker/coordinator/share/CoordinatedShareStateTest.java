@@ -233,4 +233,13 @@ class CoordinatedShareStateTest {
         answer(brokers.take(), Errors.NONE);
         assertThat(errors(answer)).hasSize(20_000).containsOnly(Errors.NONE);
     }
+
+    @Test
+    void aKeyIsPlacedByTheHashOfItsText() {
+        for (String group : List.of("", "g", "\u8a9e:x", "g".repeat(30_000))) {
+            var key = new SharePartitionKey(group, TestMetadata.id("t"), 17);
+            assertThat(key.statePartition(9973))
+                    .isEqualTo(Math.abs(key.toString().hashCode() % 9973));
+        }
+    }
 }
