@@ -324,6 +324,12 @@ class RatisClusterTest {
             assertThat(leader().quorum.state().voters()).hasSize(3);
             add(member(former));
             await("the removed one is back", () -> !member(former).quorum.isObserver());
+            // The others can commit its return without it. Of four voters it is needed once the leader stops.
+            int before = acknowledged.size();
+            await("writes go on", () -> acknowledged.size() > before + 1);
+            await(
+                    "it has caught up",
+                    () -> member(former).config(List.copyOf(acknowledged).get(before + 1)) != null);
         } finally {
             stop.set(true);
             writer.join();
