@@ -24,19 +24,25 @@ final class ConnectionDescriptors {
 
     private static final AttributeKey<Boolean> ON_PROBATION = AttributeKey.valueOf("moldau.onProbation");
 
-    /// The heap of a connection between its requests.
-    private static final int CONNECTION_BYTES = 3000;
+    /// The heap of a connection, and what its requests may take without reserving it.
+    private static final int PLAIN_BYTES = 2100 + DecodedMemory.FREE_BYTES;
+
+    /// An estimate for the JVM's TLS engine, which keeps its state on the heap.
+    private static final int JVM_TLS_BYTES = 12_000;
 
     private static final int LEAST_OF_NODES = 256;
 
     private final String listener;
+    private final int connectionBytes;
     private final MemoryShare memory;
     private final OpenFiles files;
     private final DescriptorBudget budget;
     private final RequestMetrics metrics;
     private final AtomicInteger onProbation = new AtomicInteger();
 
-    ConnectionDescriptors(String listener, OpenFiles files, MemoryShare memory, RequestMetrics metrics) {
+    ConnectionDescriptors(
+            String listener, OpenFiles files, MemoryShare memory, boolean jvmTls, RequestMetrics metrics) {
+        this.connectionBytes = PLAIN_BYTES + (jvmTls ? JVM_TLS_BYTES : 0);
         this.memory = memory;
         this.listener = listener;
         this.files = files;
@@ -48,17 +54,17 @@ final class ConnectionDescriptors {
     ///
     /// @return false if the connection has to be closed at once
     boolean admit(Channel connection) {
-        if (memory.fits(CONNECTION_BYTES) && files.tryAcquireForClient()) {
-            memory.reserve(CONNECTION_BYTES);
+        if (memory.fits(connectionBytes) && files.tryAcquireForClient()) {
+            memory.reserve(connectionBytes);
             connection.closeFuture().addListener(_ -> {
-                memory.release(CONNECTION_BYTES);
+                memory.release(connectionBytes);
                 budget.release(Use.CLIENTS);
             });
             return true;
         }
         // Their heap is not counted, so their number follows it.
         long mostOfNodes =
-                Math.min(budget.limit(Use.NODES), Math.max(LEAST_OF_NODES, memory.limit() / CONNECTION_BYTES / 4));
+                Math.min(budget.limit(Use.NODES), Math.max(LEAST_OF_NODES, memory.limit() / connectionBytes / 4));
         // A part of the share only, so that a flood at one listener leaves the others usable.
         if (onProbation.get() < mostOfNodes / 4
                 && budget.used(Use.NODES) < mostOfNodes
@@ -89,7 +95,7 @@ final class ConnectionDescriptors {
     }
 
     private void countRefusal() {
-        if (!memory.fits(CONNECTION_BYTES)) {
+        if (!memory.fits(connectionBytes)) {
             memory.countRefusal();
             metrics.connectionDropped(listener, Closed.MEMORY);
             return;

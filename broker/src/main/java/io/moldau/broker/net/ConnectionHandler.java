@@ -651,8 +651,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         long bytes = (long) size.size() * RESPONSE_WEIGHT;
-        request.addDecodedBytes(bytes);
+        // It takes the place of the estimate that the request had reserved.
         decoded.hold(bytes);
+        decoded.release(request.takeDecodedBytes());
+        request.addDecodedBytes(bytes);
         stalls().watchDecoded();
     }
 

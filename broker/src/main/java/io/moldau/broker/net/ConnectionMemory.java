@@ -1,7 +1,10 @@
 package io.moldau.broker.net;
 
+import io.moldau.common.memory.MemoryUse;
+import org.jspecify.annotations.Nullable;
 /// The pools that the requests of one connection count in: that of unauthenticated peers until its login is done,
 /// then those of clients, or those of nodes. Owned by the connection's event loop, except for [#release].
+
 final class ConnectionMemory {
     private final NetworkMemory network;
     private NetworkMemory.Pools pools;
@@ -48,6 +51,17 @@ final class ConnectionMemory {
                                 network.clients.decoded().limit())
                         / 2
                 : network.clients.decoded().limit() * 3 / 2;
+    }
+
+    /// What a request reserves in advance for a response that describes this state. A description takes a fraction of
+    /// what it describes, and a few can always be built at a time.
+    long descriptionBytes(@Nullable MemoryUse state) {
+        return state == null
+                ? 0
+                : Math.min(
+                                network.budget.share(state).used(),
+                                network.clients.decoded().limit())
+                        / 4;
     }
 
     long largestFrameBytes() {

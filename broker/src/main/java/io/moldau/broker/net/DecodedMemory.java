@@ -6,11 +6,12 @@ import io.moldau.wire.protocol.DecodeMeter;
 
 /// The heap that the open requests of one connection take, with their responses. Owned by the connection's event loop.
 ///
-/// The first few kilobytes are not reserved in the node's share, and the rest is reserved in steps. So ordinary
+/// The first two kilobytes are not reserved in the node's share, and the rest is reserved in steps. So ordinary
 /// requests touch no shared counter, and a heartbeat gets through while the share is used up.
 final class DecodedMemory implements DecodeMeter {
-    private static final int FREE_BYTES = 8 * 1024;
-    private static final int STEP_BYTES = 16 * 1024;
+    /// Counted with the connection itself.
+    static final int FREE_BYTES = 2048;
+    private static final int STEP_BYTES = 2048;
 
     /// Stops the decoding of a request.
     static final class Exceeded extends RuntimeException {

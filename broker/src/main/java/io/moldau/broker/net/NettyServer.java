@@ -165,8 +165,12 @@ public final class NettyServer implements AutoCloseable {
 
     private synchronized InetSocketAddress bind(ListenerConfig listener, boolean accepting) throws IOException {
         Supplier<ListenerLimits> limitsNow = () -> limits.apply(listener);
-        var descriptors =
-                new ConnectionDescriptors(listener.name(), files, shared.memory().connections, shared.metrics());
+        var descriptors = new ConnectionDescriptors(
+                listener.name(),
+                files,
+                shared.memory().connections,
+                listener.tls() != null && listener.tls().acceptsByJvm(),
+                shared.metrics());
         var bootstrap = new ServerBootstrap()
                 .group(loops.group())
                 .channel(loops.serverChannelType())

@@ -21,6 +21,7 @@ public final class NetworkMemory {
     final UnsentMemory unsent;
     final MemoryShare connections;
     final long largestFrameBytes;
+    final MemoryBudget budget;
     final LongSupplier fileRefusals;
     private final AtomicLong warnedInSecond = new AtomicLong(Long.MIN_VALUE);
 
@@ -31,6 +32,7 @@ public final class NetworkMemory {
 
     /// @param fileRefusals counts the reads and writes of segments that found no file descriptor
     public NetworkMemory(MemoryBudget budget, LongSupplier usedDirectBytes, LongSupplier fileRefusals) {
+        this.budget = budget;
         this.fileRefusals = fileRefusals;
         this.clients = new Pools(
                 new RequestMemory(budget.share(MemoryUse.REQUESTS)),

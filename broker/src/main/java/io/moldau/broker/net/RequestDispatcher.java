@@ -143,7 +143,9 @@ final class RequestDispatcher {
             long startedNanos =
                     allowances.request() == null ? 0 : connection.deadlines().nowNanos();
             Message message = RequestRouter.decode(api, apiVersion, body);
-            long extraBytes = RequestCosts.extraBytes(message);
+            long extraBytes = api == ApiKey.PRODUCE || api == ApiKey.FETCH
+                    ? 0
+                    : RequestCosts.extraBytes(message) + memory.descriptionBytes(RequestCosts.describedState(message));
             boolean affordable = decoded.couldCharge(extraBytes);
             decoded.charge(affordable ? extraBytes : 0);
             request = new ServerRequest(

@@ -12,6 +12,7 @@ import io.moldau.broker.tls.TlsMaterial;
 import io.moldau.common.config.ConfigException;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -87,6 +88,11 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
         this.readers = readers;
         this.openSsl = openSsl;
         this.rules = PrincipalRules.parse(settings.get(TlsKeys.PRINCIPAL_MAPPING_RULES));
+    }
+
+    /// Whether accepted connections use the JVM's engine at the moment.
+    synchronized boolean acceptsByJvm() {
+        return contexts != null && contexts.accepting() instanceof JdkSslContext;
     }
 
     /// What would keep a node from starting that only the files and the TLS library can tell.

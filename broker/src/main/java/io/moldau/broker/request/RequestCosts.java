@@ -1,9 +1,24 @@
 package io.moldau.broker.request;
 
+import io.moldau.common.memory.MemoryUse;
+import io.moldau.wire.message.ConsumerGroupDescribeRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.DescribeConfigsRequestData;
+import io.moldau.wire.message.DescribeGroupsRequestData;
+import io.moldau.wire.message.DescribeLogDirsRequestData;
+import io.moldau.wire.message.DescribeProducersRequestData;
+import io.moldau.wire.message.DescribeShareGroupOffsetsRequestData;
+import io.moldau.wire.message.DescribeTransactionsRequestData;
+import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.ListGroupsRequestData;
+import io.moldau.wire.message.ListPartitionReassignmentsRequestData;
+import io.moldau.wire.message.ListTransactionsRequestData;
+import io.moldau.wire.message.OffsetFetchRequestData;
+import io.moldau.wire.message.ShareGroupDescribeRequestData;
+import io.moldau.wire.message.StreamsGroupDescribeRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
+import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap that a request takes until its response is sent. Pure.
 public final class RequestCosts {
@@ -47,6 +62,27 @@ public final class RequestCosts {
         int all = ofBroker ? SETTINGS_OF_BROKER : SETTINGS_OF_TOPIC;
         var keys = resource.configurationKeys();
         return keys == null || keys.isEmpty() ? all : Math.min(all, keys.size());
+    }
+
+    /// The state whose size a response follows, whatever the size of the request, if it may be built on another thread.
+    /// Many such requests can be under way before the first response is there to be counted.
+    public static @Nullable MemoryUse describedState(Message request) {
+        return switch (request) {
+            case ListGroupsRequestData _,
+                    DescribeGroupsRequestData _,
+                    ConsumerGroupDescribeRequestData _,
+                    ShareGroupDescribeRequestData _,
+                    StreamsGroupDescribeRequestData _,
+                    DescribeShareGroupOffsetsRequestData _ -> MemoryUse.GROUPS;
+            case OffsetFetchRequestData it
+            when it.topics() == null || it.groups().stream().anyMatch(group -> group.topics() == null) ->
+                MemoryUse.OFFSETS;
+            case ListTransactionsRequestData _, DescribeTransactionsRequestData _ -> MemoryUse.TRANSACTIONS;
+            case DescribeProducersRequestData _ -> MemoryUse.PRODUCER_STATES;
+            case DescribeLogDirsRequestData _, ListPartitionReassignmentsRequestData _, ElectLeadersRequestData _ ->
+                MemoryUse.PARTITIONS;
+            default -> null;
+        };
     }
 
     /// Whether a waiting request counts as state of its group instead. It waits for other members' requests, which

@@ -41,7 +41,7 @@ class AcceptRateTest {
                         RequestMetrics.NONE,
                         time,
                         new ConnectionDescriptors(
-                                "L", files, MemoryShare.unlimited(MemoryUse.CONNECTIONS), RequestMetrics.NONE)),
+                                "L", files, MemoryShare.unlimited(MemoryUse.CONNECTIONS), false, RequestMetrics.NONE)),
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object message) {

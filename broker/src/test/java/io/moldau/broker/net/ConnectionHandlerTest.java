@@ -11,6 +11,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.ApiVersionsRequestData;
@@ -415,6 +416,25 @@ class ConnectionHandlerTest {
         assertThat(served).endsWith("15001 groups");
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
         assertThat(network.clients.decoded().used()).isZero();
+    }
+
+    @Test
+    void onlyAFewDescriptionsOfLargeStateAreBuiltAtATime() {
+        useSmallHeap();
+        network.budget.share(MemoryUse.GROUPS).reserve(10 << 20);
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        for (int i = 0; i < 20; i++) {
+            channel.writeInbound(describe(i, 1, true));
+        }
+        assertThat(served).hasSizeBetween(3, 4);
+
+        for (int i = 0; i < 20; i++) {
+            waiting.get(i).respond(new DescribeGroupsResponseData());
+            channel.runPendingTasks();
+        }
+        assertThat(network.clients.decoded().used()).isZero();
+        channel.finishAndReleaseAll();
     }
 
     @Test
