@@ -652,8 +652,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         long bytes = (long) size.size() * RESPONSE_WEIGHT;
         // It takes the place of the estimate that the request had reserved.
-        decoded.hold(bytes);
         decoded.release(request.takeDecodedBytes());
+        decoded.hold(bytes);
         request.addDecodedBytes(bytes);
         stalls().watchDecoded();
     }

@@ -422,19 +422,19 @@ class ConnectionHandlerTest {
     void onlyAFewDescriptionsOfLargeStateAreBuiltAtATime() {
         useSmallHeap();
         network.budget.share(MemoryUse.GROUPS).reserve(10 << 20);
-        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        var channels = IntStream.range(0, 20)
+                .mapToObj(_ -> connect(NetworkConfig.DEFAULTS))
+                .toList();
         answerAtOnce = false;
-        for (int i = 0; i < 20; i++) {
-            channel.writeInbound(describe(i, 1, true));
-        }
+        channels.forEach(it -> it.writeInbound(describe(1, 1, true)));
         assertThat(served).hasSizeBetween(3, 4);
 
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < channels.size(); i++) {
             waiting.get(i).respond(new DescribeGroupsResponseData());
-            channel.runPendingTasks();
+            channels.forEach(EmbeddedChannel::runPendingTasks);
         }
         assertThat(network.clients.decoded().used()).isZero();
-        channel.finishAndReleaseAll();
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 
     @Test
