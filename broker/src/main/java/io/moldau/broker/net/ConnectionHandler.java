@@ -41,9 +41,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// Answers are sent when a burst ends, or when there are this many bytes of them.
     private static final int FLUSH_BYTES = 256 * 1024;
 
-    /// How often a connection that waits for memory tries again while less than half is free.
-    private static final long MEMORY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     /// Heartbeats and votes are smaller, and never wait for memory.
     private static final int SMALL_NODE_FRAME_BYTES = 4096;
 
@@ -58,7 +55,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final ConnectionMemory memory;
     private final DecodedMemory decoded;
     private final FrameReceiver frames;
-    private final Runnable whenReleased = this::memoryReleased;
     private final ResponseSequencer<ServerRequest> sequencer = new ResponseSequencer<>();
     private final RequestDispatcher requests;
 
@@ -76,10 +72,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean inBurst;
     private boolean paused;
     private boolean poolsChosen;
-    /// Set while parsing waits for memory.
-    private @Nullable Deadline memoryRetry;
-
-    private @Nullable RequestMemory awaitedPool;
+    private @Nullable MemoryWait memoryWait;
     private long responsesSent;
     private boolean flushPosted;
 
@@ -323,10 +316,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (stalls != null) {
             stalls.stop();
         }
-        if (memoryRetry != null) {
-            memoryRetry.cancel();
+        if (memoryWait != null) {
+            memoryWait.cancel();
         }
-        stopAwaitingMemory();
         if (loginWatch != null) {
             loginWatch.cancel();
         }
@@ -511,40 +503,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /// The pool is used up; parsing goes on when some of it is free.
     private void awaitMemory(RequestMemory pool) {
-        if (memoryRetry == null) {
-            memoryRetry = deadlines().after(MEMORY_RETRY_NANOS, this::retryMemory);
+        if (memoryWait == null) {
+            memoryWait = new MemoryWait(executor(), deadlines(), this::resume);
         }
-        if (!pool.equals(awaitedPool)) {
-            stopAwaitingMemory();
-            awaitedPool = pool;
-            pool.whenReleased(whenReleased);
-        }
+        memoryWait.begin(pool);
         pause();
-    }
-
-    private void memoryReleased() {
-        executor().execute(() -> {
-            stopAwaitingMemory();
-            retryMemory();
-        });
-    }
-
-    private void retryMemory() {
-        if (memoryRetry != null) {
-            memoryRetry.cancel();
-            memoryRetry = null;
-        }
-        resume();
-        if (memoryRetry == null) {
-            stopAwaitingMemory();
-        }
-    }
-
-    private void stopAwaitingMemory() {
-        if (awaitedPool != null) {
-            awaitedPool.stopWaiting(whenReleased);
-            awaitedPool = null;
-        }
     }
 
     private void pause() {
@@ -556,7 +519,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void resume() {
-        if (!paused || closed || draining || memoryRetry != null || mustPause()) {
+        if (!paused || closed || draining || (memoryWait != null && memoryWait.isWaiting()) || mustPause()) {
             return;
         }
         paused = false;

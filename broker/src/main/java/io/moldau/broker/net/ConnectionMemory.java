@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// then those of clients, or those of nodes. Owned by the connection's event loop, except for [#release].
 
 final class ConnectionMemory {
+    /// A million elements. A request is handled on its event loop, and a larger heap does not make that faster.
+    private static final long LARGEST_DECODED_BYTES = 256L << 20;
+
     private final NetworkMemory network;
     private NetworkMemory.Pools pools;
     private boolean stranger;
@@ -50,7 +53,7 @@ final class ConnectionMemory {
                                 network.unauthenticated.limit(),
                                 network.clients.decoded().limit())
                         / 2
-                : network.clients.decoded().limit() * 3 / 2;
+                : Math.min(network.clients.decoded().limit() * 3 / 2, LARGEST_DECODED_BYTES);
     }
 
     /// What a request reserves in advance for a response that describes this state. A description takes a fraction of
