@@ -139,6 +139,7 @@ final class BatchWriter {
         producers.appended(size);
         content.publishAppended(size, newEnd);
         environment.metrics().appended(size);
+        active.limitUnsavedEntries();
         if (newEnd - content.state().view().recoveryPoint() >= settings.flushMessagesInAppend()) {
             saver.flushUnderLock();
         }

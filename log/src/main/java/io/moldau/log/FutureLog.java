@@ -60,7 +60,7 @@ public final class FutureLog {
         /// Up to here the file has bytes of an earlier run.
         int reusable;
         int copied;
-        int aborted;
+        long abortedUpTo;
         /// Nothing comes any more, and all is durable.
         boolean complete;
 
@@ -323,6 +323,7 @@ public final class FutureLog {
                     log.config().indexIntervalBytes());
             endOffset = Math.max(endOffset, batch.nextOffset());
         }
+        onTarget(part.copy::limitUnsavedEntries);
         return whole;
     }
 
@@ -440,15 +441,13 @@ public final class FutureLog {
     }
 
     private void copyAborted(Part part) throws IOException {
-        var entries = part.source.transactionIndex().entries();
-        onTarget(() -> {
-            for (var entry : entries.subList(part.aborted, entries.size())) {
-                part.copy.addAborted(
-                        new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
-                        entry.lastStableOffset());
-            }
-        });
-        part.aborted = entries.size();
+        var entries = part.source.transactionIndex().cursor(part.abortedUpTo);
+        for (var entry = entries.next(); entry != null; entry = entries.next()) {
+            var aborted = new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true);
+            long lastStableOffset = entry.lastStableOffset();
+            onTarget(() -> part.copy.addAborted(aborted, lastStableOffset));
+            part.abortedUpTo = entry.lastOffset() + 1;
+        }
     }
 
     // ---- changing places

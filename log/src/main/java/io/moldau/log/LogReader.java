@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class LogReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+    private static final int SPARE_ABORTS = 8;
 
     private final LogHome home;
     private final LogContent content;
@@ -132,25 +134,51 @@ final class LogReader {
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.
     List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
-        var current = content.opened();
-        var segments = current.segments();
-        var found = new ArrayList<AbortedTransaction>();
-        try {
-            for (int i = Math.max(current.floor(fromOffset), 0); i < segments.length; i++) {
-                for (var entry : segments[i].transactionIndex().entriesFrom(fromOffset)) {
-                    if (entry.firstOffset() < upToOffset) {
-                        found.add(new AbortedTransaction(entry.producerId(), entry.firstOffset()));
-                    }
-                    if (entry.lastStableOffset() >= upToOffset) {
-                        // Whatever ended later began behind the bound.
-                        return found;
-                    }
+        return firstAborted(fromOffset, upToOffset, Integer.MAX_VALUE);
+    }
+
+    private List<AbortedTransaction> firstAborted(long fromOffset, long upToOffset, int limit) {
+        while (true) {
+            var current = content.opened();
+            try {
+                return firstAborted(current, fromOffset, upToOffset, limit);
+            } catch (IOException e) {
+                if (current.segments() == content.state().segments()) {
+                    throw home.unlessOutOfDescriptors(e);
+                }
+                if (fromOffset < content.view().logStartOffset()) {
+                    // The caller has records whose aborts can no longer be listed.
+                    throw new ApiException(
+                            Errors.KAFKA_STORAGE_ERROR,
+                            "Offset " + fromOffset + " of " + home.topicPartition()
+                                    + " was deleted while it was read. Fetch again.",
+                            e);
                 }
             }
-            return found;
-        } catch (IOException e) {
-            throw home.unlessOutOfDescriptors(e);
         }
+    }
+
+    private static List<AbortedTransaction> firstAborted(LogState current, long fromOffset, long upToOffset, int limit)
+            throws IOException {
+        var segments = current.segments();
+        var found = new ArrayList<AbortedTransaction>();
+        for (int i = Math.max(current.floor(fromOffset), 0); i < segments.length; i++) {
+            var index = segments[i].transactionIndex();
+            if (!index.mayOverlap(fromOffset, upToOffset)) {
+                continue;
+            }
+            var entries = index.cursor(fromOffset);
+            for (var entry = entries.next(); entry != null; entry = entries.next()) {
+                if (entry.firstOffset() < upToOffset) {
+                    found.add(new AbortedTransaction(entry.producerId(), entry.firstOffset()));
+                }
+                // Whatever ended later began at or after this entry's last stable offset.
+                if (entry.lastStableOffset() >= upToOffset || found.size() == limit) {
+                    return found;
+                }
+            }
+        }
+        return found;
     }
 
     /// The same for a slice that was read from `fromOffset`: without those that begin far behind its end. A reader that
@@ -170,6 +198,13 @@ final class LogReader {
                         segment.offsetBehind(position, environment.scratch().get());
                 end = Math.min(end, behind >= 0 ? behind : current.endOf(index));
             }
+            int limit = SPARE_ABORTS + slice.sizeInBytes() / RecordBatch.HEADER_SIZE;
+            var found = firstAborted(fromOffset, end, limit);
+            if (found.size() < limit) {
+                return found;
+            }
+            // More transactions than batches: the offset index is too sparse to say where the slice ends.
+            end = Math.min(end, slice.nextOffset(end, environment.scratch().get()));
         } catch (IOException e) {
             if (current.segments() == content.state().segments()) {
                 throw home.unlessOutOfDescriptors(e);
@@ -181,7 +216,7 @@ final class LogReader {
 
     private static boolean hasAbortedFrom(LogState current, int index, long offset) throws IOException {
         for (int i = index; i < current.segments().length; i++) {
-            if (!current.segments()[i].transactionIndex().entriesFrom(offset).isEmpty()) {
+            if (current.segments()[i].transactionIndex().mayOverlap(offset, Long.MAX_VALUE)) {
                 return true;
             }
         }

@@ -106,6 +106,19 @@ public final class LogSlice implements FileRecords {
         return length <= 0 ? EMPTY : new LogSlice(segment, from, (int) length).retain();
     }
 
+    /// The offset after the last whole batch, found by reading all headers; `otherwise` if there is none.
+    long nextOffset(long otherwise, ByteBuffer scratch) throws IOException {
+        long next = otherwise;
+        if (segment != null) {
+            var header = segment.headers(scratch);
+            int end = (int) position + sizeInBytes;
+            for (int at = (int) position; header.moveTo(at, end); at = header.nextPosition()) {
+                next = header.lastOffset() + 1;
+            }
+        }
+        return next;
+    }
+
     boolean isOf(LogSegment other) {
         return segment == other;
     }

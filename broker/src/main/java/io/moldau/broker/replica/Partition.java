@@ -1208,9 +1208,16 @@ public final class Partition {
     }
 
     private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {
-        return records instanceof LogSlice slice
-                ? log.abortedTransactions(slice, offset, upTo)
-                : log.abortedTransactions(offset, upTo);
+        if (records instanceof LogSlice slice) {
+            try {
+                return log.abortedTransactions(slice, offset, upTo);
+            } catch (RuntimeException e) {
+                slice.release();
+                throw e;
+            }
+        }
+        return log.abortedTransactions(
+                offset, records instanceof RecordParts parts ? Math.min(upTo, parts.nextOffset()) : upTo);
     }
 
     /// Null if the offset has just been deleted.

@@ -147,6 +147,7 @@ final class PartitionTail {
             }
             List<RecordBytes> parts = new ArrayList<>(2);
             int total = 0;
+            long end = offset;
             boolean full = false;
             for (Block block : blocks) {
                 int i = block.find(offset);
@@ -160,6 +161,7 @@ final class PartitionTail {
                     }
                     total += size;
                     taken += size;
+                    end = block.lastOffsets[i] + 1;
                     i++;
                 }
                 if (taken > 0) {
@@ -169,7 +171,7 @@ final class PartitionTail {
                     break;
                 }
             }
-            return total == 0 ? RecordParts.EMPTY : new RecordParts(parts, total);
+            return total == 0 ? RecordParts.EMPTY : new RecordParts(parts, total, end);
         }
     }
 

@@ -3,18 +3,17 @@ package io.moldau.log.clean;
 import io.moldau.log.producer.EndTransactionMarker;
 import io.moldau.log.segment.TransactionIndex;
 import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the transactions of a log while its batches are walked through in order: which were aborted, and which have
-/// no records any more, so that their markers may go too. Pure; for one walk.
+/// no records any more, so that their markers may go too. For one walk.
 final class CleanedTransactions {
 
     private static final class Aborted {
@@ -26,22 +25,20 @@ final class CleanedTransactions {
         }
     }
 
-    private final PriorityQueue<TransactionIndex.Entry> ahead =
-            new PriorityQueue<>(Comparator.comparingLong(TransactionIndex.Entry::firstOffset));
+    private final AbortsByStart ahead;
     private final Map<Long, Aborted> aborted = new HashMap<>();
     private final Set<Long> committed = new HashSet<>();
     private final List<TransactionIndex.Entry> kept = new ArrayList<>();
 
-    /// @param abortedTransactions of the whole log
-    CleanedTransactions(List<TransactionIndex.Entry> abortedTransactions) {
-        ahead.addAll(abortedTransactions);
+    CleanedTransactions(AbortsByStart ahead) {
+        this.ahead = ahead;
     }
 
     /// Takes note of a batch of records.
     ///
     /// @return whether it belongs to an aborted transaction
-    boolean isAborted(RecordBatch batch) {
-        reach(batch.lastOffset());
+    boolean isAborted(RecordBatch batch) throws IOException {
+        reach(batch);
         if (!batch.isTransactional()) {
             return false;
         }
@@ -58,8 +55,8 @@ final class CleanedTransactions {
     ///
     /// @param marker what it says, null if it says nothing or something else
     /// @return whether it ends a transaction that the walk has seen no batch of
-    boolean endsEmptyTransaction(RecordBatch batch, @Nullable EndTransactionMarker marker) {
-        reach(batch.lastOffset());
+    boolean endsEmptyTransaction(RecordBatch batch, @Nullable EndTransactionMarker marker) throws IOException {
+        reach(batch);
         if (marker == null) {
             // An empty control batch was a marker once; one of another kind is not for this code to judge.
             return batch.recordCount() == 0;
@@ -82,10 +79,10 @@ final class CleanedTransactions {
         return open == null || open.entry.lastOffset() < batch.baseOffset() ? null : open;
     }
 
-    private void reach(long offset) {
-        for (var next = ahead.peek(); next != null && next.firstOffset() <= offset; next = ahead.peek()) {
+    private void reach(RecordBatch batch) throws IOException {
+        TransactionIndex.Entry next;
+        while ((next = ahead.next(batch.baseOffset(), batch.lastOffset())) != null) {
             aborted.put(next.producerId(), new Aborted(next));
-            ahead.remove();
         }
     }
 

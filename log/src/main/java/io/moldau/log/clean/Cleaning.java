@@ -8,7 +8,6 @@ import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.recovery.BatchScan;
 import io.moldau.log.recovery.ControlBatches;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.log.segment.TransactionIndex;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
@@ -101,16 +100,12 @@ public final class Cleaning {
     ///     compacted in part
     /// @throws CorruptLogException if a batch is damaged
     public Result run(long firstDirty, long upTo) throws IOException {
-        var aborted = new ArrayList<TransactionIndex.Entry>();
-        for (var segment : view.segments()) {
-            aborted.addAll(segment.transactionIndex().entries());
-        }
-        long knownUpTo = noteKeys(firstDirty, upTo, aborted, false);
+        long knownUpTo = noteKeys(firstDirty, upTo, false);
         if (ended) {
             return ENDED;
         }
         var filter = new BatchFilter(newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, reader);
-        var transactions = new CleanedTransactions(aborted);
+        var transactions = new CleanedTransactions(new AbortsByStart(view.segments()));
         for (var group : groups(knownUpTo)) {
             if (!rewrite(group, filter, transactions)) {
                 return ENDED;
@@ -125,9 +120,8 @@ public final class Cleaning {
     // ---- keys
 
     /// @return up to where the keys are known: `upTo`, or where the memory was full
-    private long noteKeys(long firstDirty, long upTo, List<TransactionIndex.Entry> aborted, boolean verifyFirst)
-            throws IOException {
-        var keys = new Keys(firstDirty, upTo, new CleanedTransactions(aborted), verifyFirst);
+    private long noteKeys(long firstDirty, long upTo, boolean verifyFirst) throws IOException {
+        var keys = new Keys(firstDirty, upTo, new CleanedTransactions(new AbortsByStart(view.segments())), verifyFirst);
         var segments = view.segments();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < upTo; i++) {
             if (segments.get(i + 1).baseOffset() <= firstDirty) {
@@ -140,7 +134,7 @@ public final class Cleaning {
                 // Keys of a batch that nobody can read must not replace older records. Reading each batch twice
                 // prevents that, and only logs with such a batch pay for it.
                 newest.clear();
-                return noteKeys(firstDirty, upTo, aborted, true);
+                return noteKeys(firstDirty, upTo, true);
             }
             if (ended || keys.full) {
                 break;
@@ -165,13 +159,15 @@ public final class Cleaning {
         }
 
         @Override
-        public boolean visit(RecordBatch batch, int position) {
+        public boolean visit(RecordBatch batch, int position) throws IOException {
             bytesRead += batch.sizeInBytes();
             if (!goOn(batch.sizeInBytes())) {
                 return false;
             }
             if (batch.isControl()) {
                 transactions.endsEmptyTransaction(batch, ControlBatches.marker(batch));
+                // Only the rewrite needs them.
+                transactions.takeKept();
             } else if (!transactions.isAborted(batch)) {
                 note(batch);
             }
@@ -236,11 +232,10 @@ public final class Cleaning {
                     return false;
                 }
             }
-            var kept = transactions.takeKept();
             if (group.size() == 1 && !writer.changed) {
                 return true;
             }
-            writer.finish(kept);
+            writer.finish();
             if (!log.replace(view, group, cleaned)) {
                 return false;
             }
@@ -295,6 +290,7 @@ public final class Cleaning {
             if (batch.isControl()) {
                 boolean empty = transactions.endsEmptyTransaction(batch, ControlBatches.marker(batch));
                 outcome = filter.marker(batch, empty, last);
+                indexKeptAborts();
             } else {
                 outcome = filter.records(batch, payload, transactions.isAborted(batch), last);
             }
@@ -316,16 +312,20 @@ public final class Cleaning {
                     output.endBatch(filter.writeRetained(batch, payload, retained, output));
                 }
             }
+            target.limitUnsavedEntries();
             return goOn(size);
         }
 
-        void finish(List<TransactionIndex.Entry> abortedTransactions) throws IOException {
-            output.flush();
-            for (var entry : abortedTransactions) {
+        private void indexKeptAborts() throws IOException {
+            for (var entry : transactions.takeKept()) {
                 target.addAborted(
                         new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
                         entry.lastStableOffset());
             }
+        }
+
+        void finish() throws IOException {
+            output.flush();
             target.becomeInactive();
             target.force();
         }

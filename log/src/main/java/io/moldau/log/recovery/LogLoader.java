@@ -532,6 +532,7 @@ public final class LogLoader {
                 return false;
             }
             segment.index(batch, position, indexIntervalBytes);
+            segment.limitUnsavedEntries();
             int epoch = batch.partitionLeaderEpoch();
             if (epoch > epochs.latestEpoch()) {
                 epochs = epochs.assign(epoch, batch.baseOffset());

@@ -67,7 +67,8 @@ public final class Mending {
         try {
             var outcome = write(segment, mended, endOffset);
             if (outcome == Outcome.MENDED) {
-                for (var entry : segment.transactionIndex().entries()) {
+                var aborted = segment.transactionIndex().cursor(Long.MIN_VALUE);
+                for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
                     mended.addAborted(
                             new CompletedTransaction(entry.producerId(), entry.firstOffset(), entry.lastOffset(), true),
                             entry.lastStableOffset());
@@ -91,6 +92,7 @@ public final class Mending {
         int copyFrom = 0;
         while (true) {
             if (check.next()) {
+                mended.limitUnsavedEntries();
                 int position = mended.sizeInBytes() + check.position() - copyFrom;
                 int size = check.nextPosition() - check.position();
                 mended.index(

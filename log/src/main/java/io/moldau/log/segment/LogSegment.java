@@ -5,6 +5,7 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One segment: a file of record batches that begins at a base offset, with its offset, time and transaction
 /// index.
@@ -22,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// readable as long as somebody [#retain]s it, also after retention has deleted the segment.
 public final class LogSegment {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LogSegment.class);
+    private static final int SAVE_AT_ENTRIES = 1024;
+    // While entries cannot be written, the index gets sparser beyond this many.
+    private static final int MAX_UNSAVED_ENTRIES = 4096;
     private static final int LARGEST_HEAP_WRITE = 1 << 20;
     private static final int LOOKUP_CHUNK = 4096;
     // For an index that is built again long after the setting it was made with.
@@ -49,6 +56,8 @@ public final class LogSegment {
     private volatile boolean indexesLoaded;
     private long firstBatchTimestamp = -1;
     private int bytesSinceIndexEntry;
+    // Calls of limitUnsavedEntries until it tries again; 0 unless its last write failed.
+    private int saveBackoff;
     private int lastBatchPosition = -1;
     // The checksum of the batch that was appended last, and where that begins; -1 if it is not known.
     private int appendedCrc;
@@ -296,7 +305,8 @@ public final class LogSegment {
             offsetOfMaxTimestamp = lastOffset;
             maxTimestamp = timestamp;
         }
-        boolean due = bytesSinceIndexEntry > indexIntervalBytes;
+        boolean due = bytesSinceIndexEntry > indexIntervalBytes
+                && (saveBackoff == 0 || offsetIndex.unsaved() < MAX_UNSAVED_ENTRIES);
         if (due || firstOffset > nextOffset) {
             // No checksum covers a batch's offset. Behind others their end vouches for it; behind a hole these entries.
             offsetIndex.append(relative(lastOffset), position);
@@ -350,7 +360,7 @@ public final class LogSegment {
     /// names.
     public void holdIndexes() throws IOException {
         ensureIndexes();
-        transactionIndex.entries();
+        transactionIndex.load();
         offsetIndex.hold();
         timeIndex.hold();
     }
@@ -360,6 +370,28 @@ public final class LogSegment {
         ensureIndexes();
         offsetIndex.write();
         timeIndex.write();
+    }
+
+    /// Writes the index entries, without fsync, once many are unsaved. A full disk or a lack of descriptors only
+    /// postpones that. To be called after [#index].
+    public void limitUnsavedEntries() throws IOException {
+        if (saveBackoff > 0) {
+            saveBackoff--;
+        }
+        if (saveBackoff > 0 || offsetIndex.unsaved() < SAVE_AT_ENTRIES) {
+            return;
+        }
+        try {
+            // Times first: loading trusts the time index up to the last entry of the offset index.
+            timeIndex.write();
+            offsetIndex.write();
+        } catch (IOException e) {
+            if (!DiskException.isFull(e) && !OutOfDescriptorsException.isCauseOf(e)) {
+                throw e;
+            }
+            saveBackoff = SAVE_AT_ENTRIES;
+            LOG.debug("Index entries stay in memory for now file={} reason={}", path(), e.toString());
+        }
     }
 
     /// Whether the indexes hold memory that [#writeIndexes] would give back.
@@ -373,6 +405,7 @@ public final class LogSegment {
         writeIndexes();
         offsetIndex.releaseMemory();
         timeIndex.releaseMemory();
+        transactionIndex.releaseMemory();
     }
 
     /// Completes the index files, for a segment that another start will open to write to it again.

@@ -445,6 +445,11 @@ final class SparseIndex {
         return inMemory() > 2 * KEPT;
     }
 
+    /// How many entries the file does not have yet.
+    int unsaved() {
+        return count - written;
+    }
+
     /// How many entries are on the heap.
     int inMemory() {
         return count - entries.onDisk;

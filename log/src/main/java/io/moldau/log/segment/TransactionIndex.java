@@ -7,11 +7,10 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +18,47 @@ import org.jspecify.annotations.Nullable;
 /// in the file: version i16 = 0, producerId, firstOffset, lastOffset, lastStableOffset, all i64. Most segments
 /// have none, and then there is no file.
 ///
+/// Entries are read from the file. Memory holds an [AbortSummary] and, while the log appends to the segment, the
+/// newest entries, so that consumers at the end of the log read no file.
+///
 /// Changed under the log's append lock, read by any thread.
 public final class TransactionIndex {
 
     private static final int ENTRY_BYTES = 34;
-    private static final Comparator<Entry> BY_MARKER = Comparator.comparingLong(Entry::lastOffset);
+    private static final int TAIL_ENTRIES = 32;
+    // The JDK reads into a heap buffer through a native one of the same size, which the thread then keeps.
+    private static final int READ_BYTES = 1024 * ENTRY_BYTES;
+    private static final byte[] NO_BYTES = {};
 
     private final LogStorage storage;
     private volatile Path path;
-    private @Nullable LogFile file;
+    // Open since loading if there are entries, so that it follows renames.
+    private volatile @Nullable LogFile file;
     // Also at first: the process that wrote the file may not have come to it.
     private volatile boolean unforced = true;
-    // Null until loaded; replaced, never changed.
-    private volatile @Nullable List<Entry> entries;
+    // Null until loaded. Replaced under the monitor, together with the change to the file.
+    private volatile @Nullable State state;
+    private boolean keepsTail;
+    private boolean closed;
 
-    // What appends fill. A published list is a view of its beginning, so that an append copies nothing as a rule.
-    private Entry[] appended = {};
+    /// @param tail the file's last bytes: all entries whose marker is above `tailAbove`
+    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+    private record State(AbortSummary summary, byte[] tail, long tailAbove) {
+        static final State EMPTY = withoutTail(AbortSummary.EMPTY);
+
+        static State withoutTail(AbortSummary summary) {
+            return new State(summary, NO_BYTES, summary.lastMarker());
+        }
+
+        State plus(Entry entry, byte[] bytes) {
+            int dropped = tail.length == TAIL_ENTRIES * ENTRY_BYTES ? ENTRY_BYTES : 0;
+            byte[] longer = Arrays.copyOfRange(tail, dropped, tail.length + ENTRY_BYTES);
+            System.arraycopy(bytes, 0, longer, longer.length - ENTRY_BYTES, ENTRY_BYTES);
+            long above =
+                    dropped == 0 ? tailAbove : decode(ByteBuffer.wrap(tail)).lastOffset();
+            return new State(summary.plus(entry), longer, above);
+        }
+    }
 
     /// @param lastStableOffset of the log once this transaction counts as ended
     public record Entry(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {
@@ -55,11 +79,10 @@ public final class TransactionIndex {
     /// @param below only entries whose marker lies below this offset count
     /// @throws CorruptLogException if the file is damaged
     public long digest(long below) throws IOException {
-        long sum = 0;
-        for (var entry : entries()) {
-            if (entry.lastOffset() < below) {
-                sum += entry.digest();
-            }
+        long sum = state().summary().digest();
+        var later = cursor(below);
+        for (var entry = later.next(); entry != null; entry = later.next()) {
+            sum -= entry.digest();
         }
         return sum;
     }
@@ -72,48 +95,162 @@ public final class TransactionIndex {
         return z ^ (z >>> 31);
     }
 
-    /// In the order of their markers. The list never changes.
+    /// All entries at once, in the order of their markers. A node uses [#cursor], whose memory is bounded.
     public List<Entry> entries() throws IOException {
-        var loaded = entries;
+        return entriesFrom(Long.MIN_VALUE);
+    }
+
+    /// Those of [#entries] whose marker is at or behind `offset`.
+    public List<Entry> entriesFrom(long offset) throws IOException {
+        var all = new ArrayList<Entry>();
+        var cursor = cursor(offset);
+        for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+            all.add(entry);
+        }
+        return List.copyOf(all);
+    }
+
+    /// Whether an entry may have its marker at or after `fromOffset` and begin below `upToOffset`. Reads no file
+    /// once the index is loaded.
+    public boolean mayOverlap(long fromOffset, long upToOffset) throws IOException {
+        var summary = state().summary();
+        return summary.hasMarkerFrom(fromOffset) && summary.leastFirstOffset() < upToOffset;
+    }
+
+    /// The entries whose marker is at or after `offset`, in order.
+    public Cursor cursor(long offset) {
+        return new Cursor(offset);
+    }
+
+    /// Holds one block at a time. For one thread, while others append or truncate.
+    public final class Cursor {
+        private ByteBuffer block = ByteBuffer.wrap(NO_BYTES);
+        private long offset;
+
+        private Cursor(long offset) {
+            this.offset = offset;
+        }
+
+        /// Null after the last entry.
+        ///
+        /// @throws CorruptLogException if the file has changed since it was loaded or written
+        public @Nullable Entry next() throws IOException {
+            while (true) {
+                if (!block.hasRemaining()) {
+                    block = blockFrom(offset);
+                    if (!block.hasRemaining()) {
+                        return null;
+                    }
+                }
+                var entry = decode(block);
+                if (entry.lastOffset() >= offset) {
+                    offset = entry.lastOffset() + 1;
+                    return entry;
+                }
+            }
+        }
+    }
+
+    private ByteBuffer blockFrom(long offset) throws IOException {
+        try {
+            return blockFrom(state(), offset);
+        } catch (CorruptLogException e) {
+            // A concurrent truncation looks the same, and cannot happen under the monitor.
+            synchronized (this) {
+                return blockFrom(state(), offset);
+            }
+        }
+    }
+
+    /// Consecutive entries that include the first with a marker at or after the offset; empty if there is none.
+    private ByteBuffer blockFrom(State known, long offset) throws IOException {
+        var summary = known.summary();
+        if (!summary.hasMarkerFrom(offset)) {
+            return ByteBuffer.wrap(NO_BYTES);
+        }
+        if (offset > known.tailAbove()) {
+            return ByteBuffer.wrap(known.tail());
+        }
+        var open = file;
+        if (open == null) {
+            throw new ClosedChannelException();
+        }
+        int block = summary.blockOf(offset);
+        long position = (long) block * summary.blockEntries() * ENTRY_BYTES;
+        var bytes = ByteBuffer.allocate(summary.entriesIn(block) * ENTRY_BYTES);
+        for (int at = 0; at < bytes.capacity(); at += READ_BYTES) {
+            open.read(bytes.slice(at, Math.min(READ_BYTES, bytes.capacity() - at)), position + at);
+        }
+        long digest = 0;
+        while (bytes.hasRemaining()) {
+            digest += decode(bytes).digest();
+        }
+        if (digest != summary.digestOf(block)) {
+            throw new CorruptLogException("'" + path + "' is corrupt at or after byte " + position
+                    + ". Restart the node to have it rebuilt from the records.");
+        }
+        return bytes.flip();
+    }
+
+    private static Entry decode(ByteBuffer bytes) {
+        bytes.position(bytes.position() + Short.BYTES);
+        return new Entry(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
+    }
+
+    /// Reads the file once, if that has not happened yet.
+    void load() throws IOException {
+        state();
+    }
+
+    private State state() throws IOException {
+        var loaded = state;
         return loaded != null ? loaded : loadOnce();
     }
 
-    /// Else a reader could put what it has loaded in the place of a list that was appended to meanwhile.
-    private synchronized List<Entry> loadOnce() throws IOException {
-        var loaded = entries;
+    private synchronized State loadOnce() throws IOException {
+        var loaded = state;
         if (loaded == null) {
-            loaded = load();
-            entries = loaded;
+            var summary = summarizeFile();
+            if (summary.count() > 0 && !closed && file == null) {
+                file = storage.openLongLived(path, LogStorage.Access.READ_WRITE);
+            }
+            loaded = summary.count() == 0 ? State.EMPTY : State.withoutTail(summary);
+            state = loaded;
         }
         return loaded;
     }
 
-    /// Those whose marker is at or behind `offset`.
-    public List<Entry> entriesFrom(long offset) throws IOException {
-        var all = entries();
-        if (all.isEmpty()) {
-            return all;
-        }
-        int at = Collections.binarySearch(all, new Entry(0, 0, offset, 0), BY_MARKER);
-        return all.subList(at >= 0 ? at : -at - 1, all.size());
-    }
-
-    /// Whether the file says what it said when it was read, or what was written to it since. What is served comes from
-    /// memory; a start would read the file.
+    /// Whether the file says what it said when it was loaded, or what was written to it since.
     boolean isUnchanged() throws IOException {
-        var known = entries();
+        var known = state();
+        boolean same;
         try {
-            return load().equals(known) || entries != known;
+            var found = summarizeFile();
+            same = found.count() == known.summary().count()
+                    && found.digest() == known.summary().digest();
         } catch (CorruptLogException e) {
-            return entries != known;
+            same = false;
+        }
+        synchronized (this) {
+            return same || state != known;
         }
     }
 
-    private List<Entry> load() throws IOException {
+    private AbortSummary summarizeFile() throws IOException {
+        var summary = AbortSummary.EMPTY;
         if (!storage.exists(path)) {
-            return List.of();
+            return summary;
         }
-        return parse(path, storage.readAll(path));
+        try (var source = storage.open(path, LogStorage.Access.READ)) {
+            var bytes = ByteBuffer.allocate(Math.clamp(source.size(), ENTRY_BYTES, READ_BYTES));
+            while (source.read(bytes.clear(), (long) summary.count() * ENTRY_BYTES) > 0) {
+                requireWholeEntries(path, bytes.flip());
+                while (bytes.hasRemaining()) {
+                    summary = summary.plus(decodeChecked(path, bytes, summary.count(), summary.lastMarker()));
+                }
+            }
+        }
+        return summary;
     }
 
     /// What stands in such a file.
@@ -121,45 +258,51 @@ public final class TransactionIndex {
     /// @throws CorruptLogException if it is damaged
     public static List<Entry> parse(Path path, byte[] bytes) throws IOException {
         var content = ByteBuffer.wrap(bytes);
-        if (content.remaining() % ENTRY_BYTES != 0) {
-            throw new CorruptLogException("'" + path + "' has a size that is no multiple of " + ENTRY_BYTES);
-        }
+        requireWholeEntries(path, content);
         var read = new ArrayList<Entry>();
         while (content.hasRemaining()) {
-            short version = content.getShort();
-            var entry = new Entry(content.getLong(), content.getLong(), content.getLong(), content.getLong());
-            if (version != 0
-                    || entry.firstOffset() > entry.lastOffset()
-                    || (!read.isEmpty() && read.getLast().lastOffset() >= entry.lastOffset())) {
-                throw new CorruptLogException("'" + path + "' is damaged at entry " + read.size());
-            }
-            read.add(entry);
+            long previous = read.isEmpty() ? Long.MIN_VALUE : read.getLast().lastOffset();
+            read.add(decodeChecked(path, content, read.size(), previous));
         }
         return List.copyOf(read);
+    }
+
+    private static void requireWholeEntries(Path path, ByteBuffer bytes) throws CorruptLogException {
+        if (bytes.remaining() % ENTRY_BYTES != 0) {
+            throw new CorruptLogException("'" + path + "' has a size that is no multiple of " + ENTRY_BYTES);
+        }
+    }
+
+    private static Entry decodeChecked(Path path, ByteBuffer bytes, int index, long previousMarker)
+            throws CorruptLogException {
+        short version = bytes.getShort(bytes.position());
+        var entry = decode(bytes);
+        if (version != 0 || entry.firstOffset() > entry.lastOffset() || previousMarker >= entry.lastOffset()) {
+            throw new CorruptLogException("'" + path + "' is damaged at entry " + index);
+        }
+        return entry;
     }
 
     /// Whether the file is missing or sound, and speaks only of this segment.
     boolean isSound(long baseOffset, long endOffset) throws IOException {
         try {
-            for (var entry : entries()) {
-                if (entry.lastOffset() < baseOffset || entry.lastOffset() >= endOffset) {
-                    return false;
-                }
-            }
-            return true;
+            var summary = state().summary();
+            return summary.count() == 0 || (summary.firstMarker() >= baseOffset && summary.lastMarker() < endOffset);
         } catch (CorruptLogException e) {
             return false;
         }
     }
 
     /// Opens the file ahead of an abort marker's write, while a failure still changes nothing.
-    public void prepareAppend() throws IOException {
-        entries();
+    /// From here to [#releaseMemory] the newest entries stay in memory.
+    public synchronized void prepareAppend() throws IOException {
+        load();
+        keepsTail = true;
         openFile().admitWrite();
     }
 
-    void append(CompletedTransaction aborted, long lastStableOffset) throws IOException {
-        var before = entries();
+    synchronized void append(CompletedTransaction aborted, long lastStableOffset) throws IOException {
+        var before = state();
         var entry = new Entry(aborted.producerId(), aborted.firstOffset(), aborted.lastOffset(), lastStableOffset);
         var buffer = ByteBuffer.allocate(ENTRY_BYTES)
                 .putShort((short) 0)
@@ -167,34 +310,44 @@ public final class TransactionIndex {
                 .putLong(entry.firstOffset())
                 .putLong(entry.lastOffset())
                 .putLong(entry.lastStableOffset());
-        openFile().write(buffer.flip(), (long) before.size() * ENTRY_BYTES);
+        openFile().write(buffer.flip(), (long) before.summary().count() * ENTRY_BYTES);
         unforced = true;
-        int count = before.size();
-        // A place that is taken was cut off since, and readers may still see it.
-        if (count >= appended.length || appended[count] != null) {
-            appended = before.toArray(new Entry[2 * count + 1]);
+        state = keepsTail
+                ? before.plus(entry, buffer.array())
+                : State.withoutTail(before.summary().plus(entry));
+    }
+
+    /// Drops the newest entries from memory; for a segment that will not grow any more.
+    synchronized void releaseMemory() {
+        keepsTail = false;
+        var known = state;
+        if (known != null && known.tail().length > 0) {
+            state = State.withoutTail(known.summary());
         }
-        appended[count] = entry;
-        entries = Collections.unmodifiableList(Arrays.asList(appended).subList(0, count + 1));
     }
 
     /// Keeps the transactions whose marker lies below `offset`.
-    void truncateTo(long offset) throws IOException {
-        var kept = entries().stream().filter(e -> e.lastOffset() < offset).toList();
-        if (kept.size() < entries().size()) {
-            openFile().truncate((long) kept.size() * ENTRY_BYTES);
-            unforced = true;
-            entries = kept;
+    synchronized void truncateTo(long offset) throws IOException {
+        if (!state().summary().hasMarkerFrom(offset)) {
+            return;
         }
+        var kept = AbortSummary.EMPTY;
+        var all = cursor(Long.MIN_VALUE);
+        for (var entry = all.next(); entry != null && entry.lastOffset() < offset; entry = all.next()) {
+            kept = kept.plus(entry);
+        }
+        openFile().truncate((long) kept.count() * ENTRY_BYTES);
+        unforced = true;
+        state = State.withoutTail(kept);
     }
 
     /// Forgets everything, whatever the file holds.
-    void reset() throws IOException {
+    synchronized void reset() throws IOException {
         if (storage.exists(path)) {
             openFile().truncate(0);
             unforced = true;
         }
-        entries = List.of();
+        state = State.EMPTY;
     }
 
     void force() throws IOException {
@@ -228,6 +381,7 @@ public final class TransactionIndex {
     }
 
     synchronized void close() throws IOException {
+        closed = true;
         var open = file;
         if (open != null) {
             file = null;
