@@ -137,6 +137,7 @@ final class LogReader {
         return firstAborted(fromOffset, upToOffset, Integer.MAX_VALUE);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     private List<AbortedTransaction> firstAborted(long fromOffset, long upToOffset, int limit) {
         while (true) {
             var current = content.opened();

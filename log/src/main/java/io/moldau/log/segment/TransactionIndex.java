@@ -221,6 +221,7 @@ public final class TransactionIndex {
     }
 
     /// Whether the file says what it said when it was loaded, or what was written to it since.
+    @SuppressWarnings("ReferenceEquality") // Each change publishes a new state.
     boolean isUnchanged() throws IOException {
         var known = state();
         boolean same;
