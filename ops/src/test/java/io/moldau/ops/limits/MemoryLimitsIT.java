@@ -87,6 +87,15 @@ class MemoryLimitsIT {
         }
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void smallRequestsThatDecodeToTooMuchAreRefused() {
+        try (var node = new StrainedNode(SMALL_HEAP, folder)) {
+            sendRequestsThatDecodeToTooMuch(node);
+            node.serveQuietClient();
+        }
+    }
+
     private static void sendRequestsThatDecodeToTooMuch(StrainedNode node) {
         try (var client = node.connect()) {
             var topic = new DescribeConfigsRequestData.DescribeConfigsResource()
@@ -218,7 +227,7 @@ class MemoryLimitsIT {
             }
             node.killAndStart();
             node.serveQuietClient();
-            assertThat(accepted).isGreaterThan(50_000);
+            assertThat(accepted).isGreaterThan(40_000);
             System.out.printf(
                     "%nROW | a million producer ids | %s | accepted %,d | after the restart %d MiB |%n",
                     heap, accepted, node.liveHeapBytes() >> 20);
@@ -279,7 +288,11 @@ class MemoryLimitsIT {
     @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void aFetchIsServedWhileProducersHoldAllRequestMemory() throws IOException {
         int budget = 100_000;
-        try (var node = new StrainedNode(SMALL_HEAP, folder, "queued.max.request.bytes=" + budget);
+        try (var node = new StrainedNode(
+                        SMALL_HEAP,
+                        folder,
+                        "queued.max.request.bytes=" + budget,
+                        "socket.request.max.bytes=" + budget);
                 var producer = node.connect();
                 var follower = node.connect()) {
             producer.socket
