@@ -33,6 +33,14 @@ final class DecodedMemory implements DecodeMeter {
     private long cost;
 
     private int weightOfBytes;
+
+    // The names that the elements of the next array belong to: the request's own, which come before its first array,
+    // and the last two strings.
+    private boolean inArray;
+    private int longestOfRequest;
+    private int lastLength;
+    private int lengthBefore;
+
     /// What the request had cost when it was stopped, so that it is not decoded again before that much is free.
     private long awaited;
 
@@ -45,6 +53,7 @@ final class DecodedMemory implements DecodeMeter {
     /// @throws Exceeded if there is no memory for it now
     void begin(ApiKey api) {
         cost = 0;
+        beginBody();
         weightOfBytes = RequestCosts.weightOfBytes(api);
         if (awaited > 0 && !tryCover(held + awaited, awaited)) {
             throw new Exceeded(false);
@@ -55,12 +64,27 @@ final class DecodedMemory implements DecodeMeter {
 
     @Override
     public void elements(int count) {
-        charge((long) count * RequestCosts.ELEMENT_BYTES);
+        inArray = true;
+        int name = Math.max(longestOfRequest, Math.max(lastLength, lengthBefore));
+        charge((long) count * (RequestCosts.ELEMENT_BYTES + RequestCosts.repeatedBytes(name)));
     }
 
     @Override
     public void bytes(int length) {
+        lengthBefore = lastLength;
+        lastLength = length;
+        if (!inArray) {
+            longestOfRequest = Math.max(longestOfRequest, length);
+        }
         charge((long) length * weightOfBytes);
+    }
+
+    /// The header is read: its client id is no name that the body's elements refer to.
+    void beginBody() {
+        inArray = false;
+        longestOfRequest = 0;
+        lastLength = 0;
+        lengthBefore = 0;
     }
 
     /// Whether the request that is being decoded could ever have that much more.

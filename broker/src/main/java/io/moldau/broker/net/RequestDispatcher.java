@@ -142,6 +142,7 @@ final class RequestDispatcher {
             ClientAllowances allowances = quota.of(client.principal(), clientId);
             long startedNanos =
                     allowances.request() == null ? 0 : connection.deadlines().nowNanos();
+            decoded.beginBody();
             Message message = RequestRouter.decode(api, apiVersion, body);
             long extraBytes = api == ApiKey.PRODUCE || api == ApiKey.FETCH
                     ? 0

@@ -40,6 +40,12 @@ public final class RequestCosts {
 
     private RequestCosts() {}
 
+    /// What an element costs beyond [#ELEMENT_BYTES] if it belongs to a name of that length. Error messages, keys and
+    /// records repeat the name for each element; no valid topic name is long enough to matter.
+    public static long repeatedBytes(int nameLength) {
+        return nameLength <= ELEMENT_BYTES ? 0 : 2L * Math.min(nameLength, Short.MAX_VALUE);
+    }
+
     /// Heap for each byte of a string or byte array.
     public static int weightOfBytes(ApiKey api) {
         // The subscriptions inside a JoinGroup are decoded later, to a string for each topic.

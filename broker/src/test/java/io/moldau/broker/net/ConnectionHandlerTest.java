@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -388,6 +389,18 @@ class ConnectionHandlerTest {
         assertDropped(describe(1, 40_000, false).array(), RequestMetrics.Closed.MEMORY);
         assertThat(network.clients.decoded().share().refusals()).isEqualTo(1);
         assertThat(network.clients.decoded().used()).isZero();
+    }
+
+    @Test
+    void aLongNameCountsForEachOfItsElements() {
+        useSmallHeap();
+        var partitions = Collections.nCopies(1000, new ProduceRequestData.PartitionProduceData());
+        var topic = new ProduceRequestData.TopicProduceData()
+                .setName("c".repeat(32_767))
+                .setPartitionData(partitions);
+        assertDropped(
+                Frames.request(ApiKey.PRODUCE, (short) 9, 1, new ProduceRequestData().setTopicData(List.of(topic))),
+                RequestMetrics.Closed.MEMORY);
     }
 
     @Test
