@@ -69,7 +69,7 @@ public final class ErrorResponses {
             case LIST_CONFIG_RESOURCES -> new ListConfigResourcesResponseData().setErrorCode(code);
             case DESCRIBE_CLUSTER ->
                 new DescribeClusterResponseData().setErrorCode(code).setErrorMessage(failure.getMessage());
-            case ELECT_LEADERS -> new ElectLeadersResponseData().setErrorCode(code);
+            case ELECT_LEADERS -> version >= 1 ? new ElectLeadersResponseData().setErrorCode(code) : null;
             case ALTER_PARTITION_REASSIGNMENTS ->
                 new AlterPartitionReassignmentsResponseData().setErrorCode(code).setErrorMessage(failure.getMessage());
             case LIST_PARTITION_REASSIGNMENTS ->
