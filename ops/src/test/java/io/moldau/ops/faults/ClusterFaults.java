@@ -274,9 +274,12 @@ final class ClusterFaults {
                         create(wire, "single", 3);
                         Wire.untilNone(() -> wire.produce("wide", 0, Wire.batch(0, "x")));
                     }
-                    try (var coordinator = cluster.coordinator("readers")) {
-                        Wire.untilNone(() -> coordinator.commit("readers", "single", 0));
-                    }
+                    // The coordinator can move between two attempts, as any client has to expect.
+                    Wire.untilNone(() -> {
+                        try (var coordinator = cluster.coordinator("readers")) {
+                            return coordinator.commit("readers", "single", 0);
+                        }
+                    });
                     cluster.stop(3);
                     return Told.text(cluster.until("fenced", "explain", "broker", "3"));
                 });
