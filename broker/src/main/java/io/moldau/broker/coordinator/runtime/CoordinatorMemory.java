@@ -37,6 +37,7 @@ public final class CoordinatorMemory {
         actualBytes += bytes;
         long counted = (long) (actualBytes * failoverFactor);
         budget.share(use).reserve(counted - countedBytes);
+        budget.addStandby(counted - countedBytes - bytes);
         countedBytes = counted;
     }
 

@@ -81,4 +81,14 @@ class GroupAdmissionTest {
         groups.placed(51, 51, 3);
         assertThat(used(MemoryUse.GROUPS)).isEqualTo(own);
     }
+
+    @Test
+    void memoryThatIsOnlyKeptForAFailoverStopsNoHeartbeat() {
+        harness.topic("t", 1);
+        int epoch = harness.heartbeat(harness.joining("m", "t")).memberEpoch();
+        groups.placed(1000, 1, 1000);
+        assertThat(used(MemoryUse.GROUPS)).isGreaterThan(budget.heapBytes());
+        assertThat(harness.errorOf(harness.beat("m", epoch))).isEqualTo(Errors.NONE);
+        assertThat(harness.errorOf(harness.joining("other", "t"))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+    }
 }

@@ -2,6 +2,7 @@ package io.moldau.common.memory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Divides a node's heap and direct memory into a [MemoryShare] for each [MemoryUse]. One for each node; thread-safe.
 ///
@@ -20,6 +21,7 @@ public final class MemoryBudget {
     private final long directBytes;
     private final long dividedHeapBytes;
     private final List<MemoryShare> shares;
+    private final AtomicLong standbyBytes = new AtomicLong();
 
     /// @param heapBytes the maximum size of the heap
     /// @param directBytes the maximum of direct memory
@@ -68,7 +70,8 @@ public final class MemoryBudget {
 
     /// Whether state that cannot be evicted may grow by that many bytes. Reserves nothing.
     public boolean admits(MemoryUse use, Claim claim, long bytes) {
-        long state = bytes;
+        // Working groups are stopped only for memory that is really taken.
+        long state = claim == Claim.UPKEEP ? bytes - standbyBytes.get() : bytes;
         for (int i = 0; i < shares.size(); i++) {
             MemoryShare share = shares.get(i);
             if (share.use().area == MemoryUse.Area.STATE) {
@@ -80,6 +83,11 @@ public final class MemoryBudget {
         }
         return state <= dividedHeapBytes * claim.statePercent / 100
                 || share(use).fits(bytes);
+    }
+
+    /// Says that so many more of the bytes in the shares of state are only kept free for a failover.
+    public void addStandby(long bytes) {
+        standbyBytes.addAndGet(bytes);
     }
 
     /// The limit of a share while no other draws on the common pool.
