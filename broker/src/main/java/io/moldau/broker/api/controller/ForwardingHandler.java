@@ -56,10 +56,10 @@ public final class ForwardingHandler<Q extends Message> implements RequestHandle
     @Override
     public @Nullable Message errorResponse(RequestContext context, Q request, ApiException failure) {
         Message response = RequestHandler.super.errorResponse(context, request, failure);
-        if (request instanceof ElectLeadersRequestData elect && response instanceof ElectLeadersResponseData refused) {
+        if (request instanceof ElectLeadersRequestData elect) {
             // Version 0 has no other place for the error.
-            refused.setErrorCode(context.apiVersion() == 0 ? 0 : refused.errorCode())
-                    .setReplicaElectionResults(refusals(elect, failure));
+            var refused = response instanceof ElectLeadersResponseData it ? it : new ElectLeadersResponseData();
+            return refused.setReplicaElectionResults(refusals(elect, failure));
         }
         return response;
     }
