@@ -25,7 +25,7 @@ final class LogContent {
     private final ReentrantLock lock = new ReentrantLock();
     private int countedSegments;
 
-    /// Held by whoever moves the log's start or writes it to the journal. Taken before the append lock and kept
+    /// Held while the log's start is moved or written to the journal. Taken before the append lock and kept
     /// over an fsync, for which that one is released. Appends and reads never take it.
     final Object startLock = new Object();
 

@@ -367,7 +367,7 @@ public final class Partition {
         return refused;
     }
 
-    /// Runs a short step that takes the log's lock, and passes its result on. Whoever holds that lock over an fsync
+    /// Runs a short step that takes the log's lock, and passes its result on. Code that holds it over an fsync
     /// is inside the mailbox, so the step is left to that thread and the caller does not wait.
     public <T> void withoutWaiting(Supplier<T> step, Consumer<T> then) {
         if (!mailbox.tryEnter()) {

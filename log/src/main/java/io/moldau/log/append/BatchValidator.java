@@ -90,7 +90,7 @@ public final class BatchValidator {
         return null;
     }
 
-    /// Whether the records of a compressed batch have to be read, whoever sent it: a rule needs them, or the header
+    /// Whether the records of a compressed batch have to be read, from any sender: a rule needs them, or the header
     /// is unset or implausible.
     public static boolean mustDecompress(RecordBatch batch, DecompressionCost cost, AppendRules rules, long nowMs) {
         return rules.needsRecords()
