@@ -1,5 +1,6 @@
 package io.moldau.metadata.image;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.record.FeatureLevelRecord;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -30,6 +31,11 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
     /// The level of a feature, 0 when it is off.
     public short level(String feature) {
         return finalizedLevels.getOrDefault(feature, (short) 0);
+    }
+
+    /// What the cluster may write. No image is above [MoldauVersion#LATEST]: a node stops before it builds one.
+    public MoldauVersion moldauVersion() {
+        return MoldauVersion.of(level(MoldauVersion.FEATURE)).orElseThrow();
     }
 
     public short metadataVersion() {

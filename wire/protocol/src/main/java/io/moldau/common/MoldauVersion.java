@@ -1,0 +1,38 @@
+package io.moldau.common;
+
+import java.util.Optional;
+
+/// A level of the feature `moldau.version`, which says what a cluster may write: metadata records and their fields,
+/// file formats, and requests between nodes. A release that changes any of them adds one level.
+///
+/// A cluster's level rises only when every node supports the new one, and never goes down.
+public enum MoldauVersion {
+    /// The level of a cluster whose metadata does not have the feature, and of a node that does not register it.
+    LEVEL_0,
+    /// Files carry format versions, and data directories the level.
+    LEVEL_1;
+
+    /// The name of the feature.
+    public static final String FEATURE = "moldau.version";
+
+    /// The lowest level that this release can read and write.
+    public static final MoldauVersion OLDEST = LEVEL_0;
+
+    /// The highest level that this release can read and write.
+    public static final MoldauVersion LATEST = LEVEL_1;
+
+    /// Empty if this release does not know the level.
+    public static Optional<MoldauVersion> of(int level) {
+        return level >= 0 && level <= LATEST.level() ? Optional.of(values()[level]) : Optional.empty();
+    }
+
+    /// The number that is stored and sent.
+    @SuppressWarnings("EnumOrdinal") // Levels count from 0 without gaps, and none is ever removed.
+    public short level() {
+        return (short) ordinal();
+    }
+
+    public boolean isAtLeast(MoldauVersion other) {
+        return compareTo(other) >= 0;
+    }
+}
