@@ -24,13 +24,13 @@ enum PlantedBug {
     /// A leader does not look at the epochs in a follower's fetch.
     IGNORE_LEADER_EPOCH(
             new Swap(
-                    "io/moldau/broker/replica/Partition",
+                    "io/moldau/broker/replica/PartitionReads",
                     "readAsFollower",
                     "io/moldau/broker/replica/Partition$FollowerFetch",
                     "currentLeaderEpoch",
                     "noEpoch"),
             new Swap(
-                    "io/moldau/broker/replica/Partition",
+                    "io/moldau/broker/replica/PartitionReads",
                     "readAsFollower",
                     "io/moldau/broker/replica/Partition$FollowerFetch",
                     "lastFetchedEpoch",
@@ -64,7 +64,7 @@ enum PlantedBug {
                     "isEligible",
                     "anyProcess"),
             new Swap(
-                    "io/moldau/broker/replica/Partition",
+                    "io/moldau/broker/replica/IsrUpdates",
                     "checkFollower",
                     "io/moldau/broker/replica/Partition$FollowerFetch",
                     "brokerEpoch",
@@ -118,8 +118,19 @@ enum PlantedBug {
             "endInEpoch",
             "endByState")),
     /// Readers of committed records are shown the first record of an open transaction.
-    LAST_STABLE_OFFSET_OFF_BY_ONE(new Swap(
-            "io/moldau/broker/replica/Partition", "", "io/moldau/log/LogView", "lastStableOffset", "oneBeyondStable")),
+    LAST_STABLE_OFFSET_OFF_BY_ONE(
+            new Swap(
+                    "io/moldau/broker/replica/Partition",
+                    "",
+                    "io/moldau/log/LogView",
+                    "lastStableOffset",
+                    "oneBeyondStable"),
+            new Swap(
+                    "io/moldau/broker/replica/PartitionReads",
+                    "",
+                    "io/moldau/log/LogView",
+                    "lastStableOffset",
+                    "oneBeyondStable")),
     /// A coordinator that takes over does not write the markers that are missing, and no sweep makes up for it.
     MARKER_LOST_ON_MOVE(
             new Swap(

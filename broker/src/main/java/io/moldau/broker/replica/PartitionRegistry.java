@@ -171,7 +171,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// These records were refused because their partition is not here, which it may be in a moment: see
     /// [RefusedProducers].
     public void refusedWithoutReplica(ByteBuffer batches) {
-        long producerId = Partition.producerId(batches);
+        long producerId = LeaderAppends.producerId(batches);
         if (producerId != RecordBatch.NO_PRODUCER_ID) {
             services.withoutReplica()
                     .refused(

@@ -1,0 +1,305 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replica.Partition.Role;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.OutOfDescriptorsException;
+import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Changes the log of a [Partition] as a follower: appends, truncations and the log start. Its state is written
+/// inside the partition's mailbox.
+final class FollowerAppends {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    private final Partition partition;
+    private final PartitionLog log;
+
+    /// Owned by the mailbox: steps of this follower that wait until what they wrote is durable.
+    private final Deque<UnforcedStep> unforced = new ArrayDeque<>();
+
+    private record UnforcedStep(FollowerTerm term, FollowerOutcome.Position position, FollowerCallback callback) {}
+
+    /// The leader's high watermark as a follower heard it last, -1 if it has not.
+    private volatile long leaderHighWatermark = -1L;
+
+    /// Owned by the mailbox: the leader that the end of the log was fetched from, -1 if unknown or another has led
+    /// since.
+    private int fetchedFrom = -1;
+
+    /// Where the log ended when this process found it.
+    private final long endAtStart;
+
+    FollowerAppends(Partition partition) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.endAtStart = log.view().logEndOffset();
+    }
+
+    /// Inside the mailbox: this node begins to lead.
+    void beginLeading() {
+        fetchedFrom = -1;
+    }
+
+    /// Inside the mailbox, before the role changes to follow `leader`.
+    void beginFollowing(int leaderEpoch, int leader) {
+        // One epoch without a leader lies between two terms of a restarted one; a larger gap may hide another leader.
+        if (leaderEpoch > partition.role().leaderEpoch() + 2
+                || (leader != PartitionRegistration.NO_LEADER && leader != fetchedFrom)) {
+            fetchedFrom = -1;
+        }
+    }
+
+    void positionAsFollower(FollowerTerm term, FollowerCallback callback) {
+        partition.mailbox.submit(() -> tell(term, carryOut(term, () -> {}), callback));
+    }
+
+    void appendAsFollower(
+            FollowerTerm term,
+            long fetchOffset,
+            BufferRecords records,
+            long leaderHighWatermark,
+            FollowerCallback callback) {
+        if (isThrottledFollower()) {
+            partition.services.replication().followerThrottle().record(records.sizeInBytes());
+        }
+        records.retain();
+        Runnable step = () -> {
+            FollowerOutcome outcome;
+            int size = records.sizeInBytes();
+            try {
+                outcome = carryOut(term, () -> {
+                    this.leaderHighWatermark = leaderHighWatermark;
+                    if (log.view().logEndOffset() == fetchOffset && size > 0) {
+                        appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
+                        fetchedFrom = term.leaderId();
+                    }
+                    partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
+                });
+            } finally {
+                records.release();
+            }
+            tell(term, outcome, callback);
+        };
+        if (beginsBeforeEmptyLog(records, fetchOffset)) {
+            callback.forcing();
+            partition.diskThreads().execute(() -> runHere(step));
+        } else {
+            partition.mailbox.submit(step);
+        }
+    }
+
+    /// The log then replaces its segment, which takes fsyncs.
+    private boolean beginsBeforeEmptyLog(BufferRecords records, long fetchOffset) {
+        if (records.sizeInBytes() < RecordBatch.HEADER_SIZE || log.view().logStartOffset() != fetchOffset) {
+            return false;
+        }
+        ByteBuffer batches = records.buffer();
+        return batches.getLong(batches.position() + RecordBatch.BASE_OFFSET_OFFSET) < fetchOffset;
+    }
+
+    boolean hasCaughtUp() {
+        long committed = leaderHighWatermark;
+        return committed >= 0 && log.view().logEndOffset() >= committed;
+    }
+
+    boolean isFetchThrottled() {
+        return isThrottledFollower()
+                && partition.services.replication().followerThrottle().isExceeded();
+    }
+
+    long throttleOpensNanos() {
+        return partition.services.replication().followerThrottle().openNanos();
+    }
+
+    private boolean isThrottledFollower() {
+        return partition
+                .settings()
+                .throttledFollowers()
+                .contains(partition.topicPartition().partition());
+    }
+
+    /// Inside the mailbox.
+    private void appendFetched(ByteBuffer batches, long fetchOffset, int leaderEpoch) {
+        int appended = log.appendAsFollower(batches, leaderEpoch);
+        if (appended > 0) {
+            partition.traffic().replicatedIn(appended);
+            // For consumers that read here (KIP-392), and for those who come when this replica leads.
+            partition.reads.appended(batches.duplicate().limit(batches.position() + appended), fetchOffset);
+        }
+    }
+
+    void followLogStart(FollowerTerm term, long leaderStartOffset) {
+        if (!follows(term)
+                || leaderStartOffset > partition.highWatermark()
+                || leaderStartOffset <= log.view().logStartOffset()) {
+            return;
+        }
+        try {
+            log.advanceLogStartOffset(leaderStartOffset);
+            partition.changed(0);
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+        } catch (ApiException e) {
+            // The log was cut below the high watermark meanwhile; the next fetch tells again.
+            LOG.debug("Log start stays partition={} reason={}", partition.topicPartition(), e.getMessage());
+        }
+    }
+
+    void truncateAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            if (offset < partition.highWatermark()) {
+                LOG.warn(
+                        "Cutting below the high watermark partition={} offset={} highWatermark={} leader={}"
+                                + " leaderEpoch={}",
+                        partition.topicPartition(),
+                        offset,
+                        partition.highWatermark(),
+                        term.leaderId(),
+                        term.leaderEpoch());
+            }
+            keepAcknowledged(term, offset);
+            log.truncateTo(offset);
+            afterCut();
+        });
+    }
+
+    void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            if (offset < log.view().logEndOffset()) {
+                partition.services.replication().truncations().keep(log, offset, term);
+            }
+            log.truncateTo(offset);
+            afterCut();
+        });
+    }
+
+    void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            LOG.info(
+                    "Starting the log again partition={} offset={} logStart={} logEnd={} leader={} leaderEpoch={}",
+                    partition.topicPartition(),
+                    offset,
+                    log.view().logStartOffset(),
+                    log.view().logEndOffset(),
+                    term.leaderId(),
+                    term.leaderEpoch());
+            keepAcknowledged(term, offset);
+            log.truncateFullyAndStartAt(offset);
+            afterCut();
+        });
+    }
+
+    /// Inside the mailbox, before the records from `offset` on are removed. A follower's high watermark trails the
+    /// leader's, so what a leader has sent and no longer has may have been acknowledged too; unless it acknowledges
+    /// only what it has fsynced.
+    private void keepAcknowledged(FollowerTerm term, long offset) {
+        LogView view = log.view();
+        long from = Math.max(offset, view.logStartOffset());
+        long suspectUpTo = fetchedFrom == term.leaderId() && !partition.flushes.mustForce()
+                ? view.logEndOffset()
+                : partition.highWatermark();
+        // The stored high watermark trails by seconds after a kill, so it says nothing about a young log. A leader that
+        // shares no record with such a log has probably lost its own.
+        boolean wholeEarlierLog = from == view.logStartOffset() && from < Math.min(endAtStart, view.logEndOffset());
+        if (from < suspectUpTo || wholeEarlierLog) {
+            partition.services.replication().truncations().keep(log, from, term);
+        }
+    }
+
+    /// Inside the mailbox.
+    private void afterCut() {
+        partition.resetHighWatermark();
+        partition.flushes.truncated();
+        partition.reads.clearTail();
+        partition.changed(0);
+    }
+
+    /// On a thread that may wait for the disk, and on no other: whoever is inside the mailbox may
+    /// be an event loop, so the step is not left to it.
+    private void stepThatWaits(FollowerTerm term, FollowerCallback callback, Runnable what) {
+        runHere(() -> tell(term, carryOut(term, what), callback));
+    }
+
+    private void runHere(Runnable step) {
+        if (!partition.mailbox.trySubmit(step)) {
+            partition.mailbox.submit(() -> partition.diskThreads().execute(() -> runHere(step)));
+        }
+    }
+
+    /// Inside the mailbox.
+    private FollowerOutcome carryOut(FollowerTerm term, Runnable what) {
+        if (!follows(term)) {
+            return new FollowerOutcome.Superseded();
+        }
+        try {
+            what.run();
+            LogView view = log.view();
+            return new FollowerOutcome.Position(view.logEndOffset(), view.latestEpoch());
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            return storageFailed();
+        } catch (ApiException e) {
+            return refusedByLog(e);
+        }
+    }
+
+    private FollowerOutcome refusedByLog(ApiException e) {
+        if (log.space().level() == SpaceLevel.FULL) {
+            return new FollowerOutcome.DiskFull();
+        }
+        // A fetcher gives up at a storage error, and retries after others.
+        Errors error = OutOfDescriptorsException.isCauseOf(e) ? Errors.REPLICA_NOT_AVAILABLE : e.error();
+        return new FollowerOutcome.Failed(error, String.valueOf(e.getMessage()));
+    }
+
+    /// Inside the mailbox: an fsync has ended, and the steps that waited for it go on.
+    void flushed(boolean done, @Nullable ApiException refusal) {
+        for (int left = unforced.size(); left > 0; left--) {
+            UnforcedStep step = unforced.removeFirst();
+            if (!follows(step.term())) {
+                step.callback().done(new FollowerOutcome.Superseded());
+            } else if (done) {
+                tell(step.term(), step.position(), step.callback());
+            } else {
+                step.callback().done(refusal == null ? storageFailed() : refusedByLog(refusal));
+            }
+        }
+    }
+
+    /// Inside the mailbox: tells what became of a step, but of records that have to be durable only when
+    /// they are. The leader takes a fetch from behind them for a word about them.
+    private void tell(FollowerTerm term, FollowerOutcome outcome, FollowerCallback callback) {
+        if (outcome instanceof FollowerOutcome.Position position
+                && partition.flushes.mustFlushFirst(position.logEndOffset())) {
+            unforced.addLast(new UnforcedStep(term, position, callback));
+            callback.forcing();
+            partition.flushes.request();
+        } else {
+            callback.done(outcome);
+        }
+    }
+
+    private boolean follows(FollowerTerm term) {
+        return partition.role() instanceof Role.Follower(int epoch, int leader)
+                && epoch == term.leaderEpoch()
+                && leader == term.leaderId();
+    }
+
+    private FollowerOutcome storageFailed() {
+        return new FollowerOutcome.Failed(
+                Errors.KAFKA_STORAGE_ERROR, "the log directory of " + partition.topicPartition() + " failed");
+    }
+}

@@ -1,0 +1,126 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replica.Partition.FollowerFetch;
+import io.moldau.broker.replica.Partition.Role;
+import io.moldau.common.Errors;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks the followers of a [Partition] that this node leads, and proposes changes of its ISR. Every change happens
+/// inside the partition's mailbox.
+final class IsrUpdates {
+
+    private final Partition partition;
+    private final LeaderState.Eligibility eligibility;
+
+    IsrUpdates(Partition partition) {
+        this.partition = partition;
+        this.eligibility = partition.services.replication().eligibility().of(partition.topicPartition());
+    }
+
+    Errors checkFollower(LeaderState state, FollowerFetch fetch) {
+        FollowerPosition known = state.follower(fetch.brokerId());
+        if (known == null) {
+            // A follower that knows this very leader epoch has heard of a reassignment before we did.
+            return fetch.currentLeaderEpoch() >= 0 ? Errors.UNKNOWN_LEADER_EPOCH : Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        // KIP-903: a process that has been replaced must not speak for the one that came after it.
+        if (fetch.brokerEpoch() >= 0
+                && (fetch.brokerEpoch() < known.brokerEpoch()
+                        || eligibility.isStale(fetch.brokerId(), fetch.brokerEpoch()))) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        return Errors.NONE;
+    }
+
+    void noteFollower(LeaderState state, FollowerFetch fetch) {
+        partition.mailbox.submit(() -> {
+            if (!(partition.role() instanceof Role.Leader(LeaderState now, int epoch, int self))
+                    || now != state
+                    || !now.isFollower(fetch.brokerId())) {
+                return;
+            }
+            Replication replication = partition.services.replication();
+            partition.raise(
+                    now.onFollowerFetch(
+                            fetch.brokerId(),
+                            fetch.offset(),
+                            fetch.startOffset(),
+                            fetch.brokerEpoch(),
+                            partition.services.time().nanoseconds(),
+                            replication.maxLagNanos(),
+                            eligibility),
+                    true);
+            partition.completeLowWaits();
+            propose(now.proposeExpansion(fetch.brokerId(), eligibility));
+        });
+    }
+
+    /// Inside the mailbox.
+    void proposeExpansion(LeaderState state) {
+        Replication replication = partition.services.replication();
+        propose(state.proposeAnyExpansion(
+                partition.services.time().nanoseconds(), replication.maxLagNanos(), eligibility));
+    }
+
+    /// Inside the mailbox.
+    private void propose(LeaderState.@Nullable IsrProposal proposal) {
+        if (proposal != null) {
+            partition.services.replication().isrProposals().propose(partition, proposal);
+        }
+    }
+
+    void checkFollowers() {
+        if (!(partition.role() instanceof Role.Leader(LeaderState known, int epoch, int leader))
+                || !known.hasFollowers()) {
+            return;
+        }
+        partition.mailbox.submit(() -> {
+            if (partition.role() instanceof Role.Leader(LeaderState state, int now, int self)) {
+                Replication replication = partition.services.replication();
+                long nanos = partition.services.time().nanoseconds();
+                partition.raise(state.onTick(nanos, replication.maxLagNanos(), eligibility), true);
+                partition.completeLowWaits();
+                propose(state.proposeShrink(nanos, replication.maxLagNanos(), eligibility));
+                proposeExpansion(state);
+            }
+        });
+    }
+
+    void isrAccepted(int leaderEpoch, int partitionEpoch, List<Integer> isr) {
+        partition.mailbox.submit(() -> {
+            if (partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)
+                    && epoch == leaderEpoch) {
+                // What was just refused is not asked for again before something new is known.
+                boolean withdrawn = state.isWithdrawing();
+                partition.raise(
+                        state.onProposalAccepted(
+                                partitionEpoch, isr, partition.services.time().nanoseconds()),
+                        true);
+                if (!withdrawn) {
+                    proposeExpansion(state);
+                }
+            }
+        });
+    }
+
+    void isrRejected(int leaderEpoch, int basePartitionEpoch) {
+        partition.mailbox.submit(() -> {
+            if (partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)
+                    && epoch == leaderEpoch) {
+                LeaderState.IsrProposal withdrawal = state.withdraw(basePartitionEpoch);
+                if (withdrawal != null) {
+                    propose(withdrawal);
+                } else {
+                    partition.raise(state.onProposalRejected(basePartitionEpoch), true);
+                }
+            }
+        });
+    }
+
+    long lowWatermark() {
+        return partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)
+                ? state.lowWatermark(partition.logStartOffset(), eligibility)
+                : -1L;
+    }
+}

@@ -1,0 +1,125 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replica.Partition.Role;
+import io.moldau.common.ApiException;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides when the records of a [Partition] are fsynced, and how far this replica counts until then. Its state is
+/// written inside the partition's mailbox.
+final class PartitionFlushes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    private final Partition partition;
+    private final PartitionLog log;
+    private final GroupCommit commits;
+
+    /// Written inside the mailbox: the end of the last append that made an fsync due by `flush.messages`.
+    private volatile long flushDueUpTo;
+
+    /// Owned by the mailbox: the last fsync could not begin, so the next append asks for it again.
+    private boolean flushRefused;
+
+    PartitionFlushes(Partition partition) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.commits = new GroupCommit(partition::diskThreads, this::force);
+    }
+
+    boolean mustForce() {
+        return partition.settings().durability() == Durability.FLUSHED;
+    }
+
+    /// Up to where this replica counts.
+    long durableEnd() {
+        return mustForce() || awaitsFlush(Long.MAX_VALUE) ? log.flushedUpTo() : LeaderState.NEED_NOT_BE_FORCED;
+    }
+
+    /// Inside the mailbox: requests an fsync if `flush.messages` records have been appended since the last one.
+    /// Until it is done, this replica neither acknowledges them nor counts them for the high watermark.
+    boolean flushIfDue() {
+        long interval = log.config().flushMessages();
+        if (interval == Long.MAX_VALUE) {
+            return false;
+        }
+        long end = log.view().logEndOffset();
+        if (end - Math.max(flushDueUpTo, log.flushedUpTo()) < interval) {
+            return false;
+        }
+        flushDueUpTo = end;
+        commits.request();
+        return true;
+    }
+
+    /// Whether `flush.messages` has made an fsync of records below the offset due, and it is not done yet.
+    boolean awaitsFlush(long endOffset) {
+        long due = flushDueUpTo;
+        return due > 0 && log.flushedUpTo() < Math.min(due, endOffset);
+    }
+
+    void forceIfWanted() {
+        if (flushRefused || (mustForce() && log.flushedUpTo() < log.view().logEndOffset())) {
+            commits.request();
+        }
+    }
+
+    boolean mustFlushFirst(long endOffset) {
+        flushIfDue();
+        return mustForce() ? log.flushedUpTo() < endOffset : awaitsFlush(endOffset);
+    }
+
+    void request() {
+        commits.request();
+    }
+
+    long dueUpTo() {
+        return flushDueUpTo;
+    }
+
+    /// Inside the mailbox, after the log was truncated.
+    void truncated() {
+        flushDueUpTo = Math.min(flushDueUpTo, log.view().logEndOffset());
+    }
+
+    /// On a thread that may wait for the disk.
+    private void force() {
+        boolean done = false;
+        ApiException refusal = null;
+        try {
+            log.flushRecords();
+            done = true;
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+        } catch (ApiException e) {
+            LOG.warn("An fsync has to wait partition={} reason={}", partition.topicPartition(), e.getMessage());
+            refusal = e;
+        } catch (RuntimeException e) {
+            partition.services.faults().handle("forcing " + partition.topicPartition(), e);
+        } finally {
+            boolean forced = done;
+            ApiException why = refusal;
+            partition.mailbox.submit(() -> forced(forced, why));
+        }
+    }
+
+    /// Inside the mailbox.
+    private void forced(boolean done, @Nullable ApiException refusal) {
+        flushRefused = refusal != null;
+        if (refusal != null) {
+            partition.leadership().flushWaits.end(Long.MAX_VALUE, refusal.error());
+        }
+        if (done && partition.role() instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
+            partition.raise(state.onDurable(durableEnd()), true);
+            partition.completeFlushWaits(partition.leadership());
+        }
+        if (done && awaitsFlush(Long.MAX_VALUE)) {
+            // A move to another directory voids the fsync that was under way.
+            commits.request();
+        }
+        partition.followerAppends.flushed(done, refusal);
+    }
+}

@@ -1,0 +1,235 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replica.Partition.FollowerFetch;
+import io.moldau.broker.replica.Partition.Role;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.OffsetAndEpoch;
+import io.moldau.log.AbortedTransaction;
+import io.moldau.log.LogSlice;
+import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.ReadOutcome;
+import io.moldau.log.storage.StorageException;
+import io.moldau.wire.protocol.RecordBytes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a [Partition] for consumers and followers, from the tail cache or the log. Any thread, without a lock: the
+/// high watermark is read first and the log's view after it, so that a view is never older than its high watermark.
+final class PartitionReads {
+
+    /// So many of the latest bytes may be in the tail cache.
+    private static final int TAIL_MARK_BYTES = 128 * 1024;
+
+    /// So many of the latest bytes are taken to be in the operating system's page cache.
+    private static final int HOT_MARK_BYTES = 8 * 1024 * 1024;
+
+    private final Partition partition;
+    private final PartitionLog log;
+    private final PartitionTail tail;
+
+    /// Written inside the mailbox: from where on reads are worth a look at the tail cache, and are hot.
+    private final AppendMarks tailMarks;
+
+    private final AppendMarks hotMarks;
+
+    PartitionReads(Partition partition) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.tail = partition.services.tails().newTail();
+        long end = log.view().logEndOffset();
+        this.tailMarks = new AppendMarks(TAIL_MARK_BYTES, end);
+        this.hotMarks = new AppendMarks(HOT_MARK_BYTES, end);
+    }
+
+    /// Inside the mailbox: the batches have been appended to the log.
+    void appended(ByteBuffer batches, long baseOffset) {
+        tailMarks.appended(baseOffset, batches.remaining());
+        hotMarks.appended(baseOffset, batches.remaining());
+        tail.appended(batches, baseOffset);
+    }
+
+    /// Inside the mailbox.
+    void clearTail() {
+        tail.clear();
+    }
+
+    boolean isHot(long offset) {
+        return offset >= hotMarks.from();
+    }
+
+    PartitionRead read(
+            long offset,
+            int maxBytes,
+            boolean atLeastOne,
+            FetchIsolation isolation,
+            int currentLeaderEpoch,
+            int lastFetchedEpoch,
+            boolean onlyFromLeader) {
+        Role now = partition.role();
+        Errors refused = checkReader(now, currentLeaderEpoch, onlyFromLeader);
+        if (refused != Errors.NONE) {
+            return new PartitionRead.Failed(refused, now.leaderId(), now.leaderEpoch());
+        }
+        try {
+            PartitionRead parted = checkPosition(offset, lastFetchedEpoch, log.view());
+            return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation);
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, now.leaderId(), now.leaderEpoch());
+        } catch (ApiException e) {
+            return new PartitionRead.Failed(e.error(), now.leaderId(), now.leaderEpoch());
+        }
+    }
+
+    PartitionRead readAsFollower(FollowerFetch fetch, int maxBytes, boolean atLeastOne) {
+        Role now = partition.role();
+        Errors refused = checkLeader(now, fetch.currentLeaderEpoch());
+        if (refused == Errors.NONE) {
+            refused = now instanceof Role.Leader leader
+                    ? partition.isr.checkFollower(leader.state(), fetch)
+                    : Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        if (refused != Errors.NONE) {
+            return new PartitionRead.Failed(refused, now.leaderId(), now.leaderEpoch());
+        }
+        try {
+            PartitionRead parted = checkPosition(fetch.offset(), fetch.lastFetchedEpoch(), log.view());
+            if (parted != null) {
+                return parted;
+            }
+            if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
+                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+            }
+            LeaderState state = ((Role.Leader) now).state();
+            partition.isr.noteFollower(state, fetch);
+            return readThrottled(state, fetch, maxBytes, atLeastOne);
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, now.leaderId(), now.leaderEpoch());
+        } catch (ApiException e) {
+            return new PartitionRead.Failed(e.error(), now.leaderId(), now.leaderEpoch());
+        }
+    }
+
+    /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.
+    private PartitionRead readThrottled(LeaderState state, FollowerFetch fetch, int maxBytes, boolean atLeastOne) {
+        boolean throttled = partition
+                .settings()
+                .throttledLeaders()
+                .contains(partition.topicPartition().partition());
+        if (!throttled) {
+            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+        }
+        ReplicationThrottle throttle = partition.services.replication().leaderThrottle();
+        if (!state.isInSync(fetch.brokerId()) && throttle.isExceeded()) {
+            long committed = partition.highWatermark();
+            LogView view = log.view();
+            return new PartitionRead.Data(
+                    committed,
+                    view.lastStableOffset(committed),
+                    view.logStartOffset(),
+                    view.logEndOffset(),
+                    RecordParts.EMPTY,
+                    null);
+        }
+        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+        if (read instanceof PartitionRead.Data data) {
+            throttle.record(data.records().sizeInBytes());
+        }
+        return read;
+    }
+
+    /// Null if a reader that has everything below `offset`, the last of it of `lastFetchedEpoch`, can go on here.
+    private @Nullable PartitionRead checkPosition(long offset, int lastFetchedEpoch, LogView view) {
+        if (offset < view.logStartOffset()) {
+            return new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
+        }
+        if (lastFetchedEpoch >= 0) {
+            OffsetAndEpoch end = log.endOffsetForEpoch(lastFetchedEpoch);
+            if (end.offset() < 0 || end.leaderEpoch() < 0) {
+                return new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
+            }
+            if (end.leaderEpoch() < lastFetchedEpoch || end.offset() < offset) {
+                return new PartitionRead.Diverging(
+                        end.leaderEpoch(), end.offset(), partition.highWatermark(), view.logStartOffset());
+            }
+        }
+        return offset > view.logEndOffset()
+                ? new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset())
+                : null;
+    }
+
+    private PartitionRead readHere(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
+        long committed = partition.highWatermark();
+        LogView view = log.view();
+        long stable = view.lastStableOffset(committed);
+        long upTo = switch (isolation) {
+            case LOG_END -> view.logEndOffset();
+            case HIGH_WATERMARK -> committed;
+            case LAST_STABLE_OFFSET -> stable;
+        };
+        RecordBytes records = RecordParts.EMPTY;
+        if (offset >= upTo) {
+            tail.wanted();
+        } else {
+            records = readRecords(offset, maxBytes, upTo, atLeastOne);
+            if (records == null) {
+                LogView later = log.view();
+                return new PartitionRead.OutOfRange(later.logStartOffset(), later.logEndOffset());
+            }
+        }
+        List<AbortedTransaction> aborted = null;
+        if (isolation == FetchIsolation.LAST_STABLE_OFFSET) {
+            aborted = records.sizeInBytes() == 0 ? List.of() : abortedIn(records, offset, upTo);
+        }
+        return new PartitionRead.Data(committed, stable, view.logStartOffset(), upTo, records, aborted);
+    }
+
+    private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {
+        if (records instanceof LogSlice slice) {
+            try {
+                return log.abortedTransactions(slice, offset, upTo);
+            } catch (RuntimeException e) {
+                slice.release();
+                throw e;
+            }
+        }
+        return log.abortedTransactions(
+                offset, records instanceof RecordParts parts ? Math.min(upTo, parts.nextOffset()) : upTo);
+    }
+
+    /// Null if the offset has just been deleted.
+    private @Nullable RecordBytes readRecords(long offset, int maxBytes, long upTo, boolean atLeastOne) {
+        // Compaction and repair rewrite closed segments only, so the cache can be trusted for the active one only.
+        if (offset >= tailMarks.from() && offset >= log.view().activeSegmentBaseOffset()) {
+            RecordParts cached = tail.read(offset, maxBytes, upTo, atLeastOne);
+            if (cached != null) {
+                return cached;
+            }
+        }
+        return switch (log.read(offset, maxBytes, upTo, atLeastOne)) {
+            case ReadOutcome.Slice(LogSlice slice) -> slice;
+            case ReadOutcome.OutOfRange ignored -> null;
+        };
+    }
+
+    private Errors checkReader(Role now, int currentLeaderEpoch, boolean onlyFromLeader) {
+        Errors asLeader = checkLeader(now, currentLeaderEpoch);
+        return asLeader == Errors.NOT_LEADER_OR_FOLLOWER && !onlyFromLeader && !partition.isRetired()
+                ? Errors.NONE
+                : asLeader;
+    }
+
+    static Errors checkLeader(Role now, int currentLeaderEpoch) {
+        if (currentLeaderEpoch >= 0 && currentLeaderEpoch < now.leaderEpoch()) {
+            return Errors.FENCED_LEADER_EPOCH;
+        }
+        if (currentLeaderEpoch >= 0 && currentLeaderEpoch > now.leaderEpoch()) {
+            return Errors.UNKNOWN_LEADER_EPOCH;
+        }
+        return now instanceof Role.Leader ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+}
