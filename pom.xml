@@ -13,7 +13,11 @@
     <module>log</module>
     <module>metadata-quorum</module>
     <module>broker</module>
+    <module>ops/server</module>
+    <module>ops/cli</module>
+    <module>ops/bench</module>
     <module>ops</module>
+    <module>ops/system-tests</module>
     <module>docker</module>
   </modules>
 
@@ -34,6 +38,12 @@
     <!-- JVMs of tests live too briefly for the optimising compiler to pay for itself. Long forms measure, and have it. -->
     <moldau.test.jit>-XX:TieredStopAtLevel=1</moldau.test.jit>
     <errorprone.java.flags/>
+    <!-- The limit of every test and lifecycle method without a @Timeout of its own. -->
+    <moldau.test.timeout>5m</moldau.test.timeout>
+    <!-- Ends a JVM whose test ignores the interrupt of that limit, or is a dynamic test, which JUnit does not limit. -->
+    <moldau.fork.timeout.seconds>2400</moldau.fork.timeout.seconds>
+    <!-- What tests print goes to target/*-reports/*-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <kafka.version>4.4.0</kafka.version>
     <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
@@ -82,6 +92,11 @@
       <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>moldau-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>ops</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
@@ -144,15 +159,6 @@
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
-            <compilerArgs combine.children="append">
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF</arg>
-            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -160,7 +166,8 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -169,7 +176,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -225,9 +233,52 @@
 
   <profiles>
     <profile>
+      <id>static-checks</id>
+      <activation><property><name>!moldau.quick</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- The launcher's build: no static checks, and no tests compiled. -->
+    <profile>
+      <id>quick</id>
+      <activation><property><name>moldau.quick</name></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <!-- Maven resolves the test jars even if it compiles no test, so they are made, empty. -->
+            <plugin><artifactId>maven-jar-plugin</artifactId><configuration><skip>false</skip></configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <id>long-forms</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
-      <properties><moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit></properties>
+      <properties>
+        <moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit>
+        <moldau.test.timeout>3h</moldau.test.timeout>
+        <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
     </profile>
     <!-- Outside the ordinary build, which is not to download the tests of others. -->
     <profile>

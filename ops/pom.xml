@@ -8,26 +8,14 @@
   </parent>
   <artifactId>ops</artifactId>
   <packaging>jar</packaging>
+  <description>The distribution in target/dist. Its jar is only a manifest; the code is in the sub-modules.</description>
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
-    <!-- Micrometer brings it to run; the bench command counts latencies by it. -->
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Reads the responses of admin listeners; a node never loads it. -->
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <!-- For the commands that ask a running cluster. "provided" keeps them off the class path of a node: the assembly puts them into lib/tools. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-bench</artifactId></dependency>
+    <!-- For lib/tools. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
-    <!-- For nodes and clients inside a test's process. A process of ours has loggers of its own. -->
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>wire-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -36,12 +24,11 @@
         <configuration>
           <archive>
             <manifest>
-              <!-- The class path of a node is this jar: its manifest names the jars beside it, in one fixed order. -->
               <mainClass>io.moldau.ops.Main</mainClass>
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
+            <!-- The class path of a node is this jar. The commands are in lib/tools, which it does not name. -->
+            <manifestEntries><Class-Path>moldau-server-${project.version}.jar</Class-Path></manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -76,20 +63,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <forkCount>${moldau.test.forks}</forkCount>
-          <systemPropertyVariables>
-            <moldau.launcher>${project.basedir}/bin/moldau</moldau.launcher>
-            <moldau.long>${moldau.long}</moldau.long>
-            <moldau.test.jit>${moldau.test.jit}</moldau.test.jit>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <MOLDAU_JVM_OPTS>${moldau.test.jit}</MOLDAU_JVM_OPTS>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -13,6 +13,8 @@
   <properties>
     <!-- Kafka's tests use internal classes, so everything of Kafka here is of their release. -->
     <kafka.version>${kafka.suite.version}</kafka.version>
+    <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>
+    <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
   </properties>
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>

@@ -7,6 +7,19 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
+      <excludes>
+        <exclude>io.moldau:moldau-cli</exclude>
+        <exclude>io.moldau:moldau-bench</exclude>
+      </excludes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/tools</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.moldau:moldau-cli</include>
+        <include>io.moldau:moldau-bench</include>
+      </includes>
     </dependencySet>
     <dependencySet>
       <outputDirectory>lib/tools</outputDirectory>

@@ -1,0 +1,265 @@
+package io.moldau.ops.bench.command;
+
+import io.moldau.ops.bench.Comparison;
+import io.moldau.ops.bench.Report;
+import io.moldau.ops.bench.cell.Cell;
+import io.moldau.ops.bench.cell.Cells;
+import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.bench.node.CommandSubject;
+import io.moldau.ops.bench.node.KafkaSubject;
+import io.moldau.ops.bench.node.MoldauSubject;
+import io.moldau.ops.bench.node.PortFinder;
+import io.moldau.ops.bench.node.Stage;
+import io.moldau.ops.bench.node.Stage.Effort;
+import io.moldau.ops.bench.node.Subject;
+import io.moldau.ops.cli.ClusterCommand;
+import io.moldau.ops.cli.Tool;
+import io.moldau.ops.cli.ToolContext;
+import io.moldau.ops.cli.ToolException;
+import io.moldau.ops.json.Json;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `moldau bench compare`: Moldau beside another broker, on this machine.
+@Command(
+        name = "compare",
+        description = {
+            "Compares Moldau with Apache Kafka, or another broker that speaks its protocol, on this machine.",
+            "",
+            "Starts nodes of both, gives them the same load in turn, and prints medians. Every ratio above 1 means that"
+                    + " Moldau leads. Processor time is that of the broker's processes without the JIT compiler, and told"
+                    + " on Linux only. Nodes have ports and folders of their own, which are removed at the end. Ctrl-C ends"
+                    + " it early and prints what there is.",
+            "",
+            "A machine that does other things beside it spoils latencies and rates first: the load average before every"
+                    + " round is in the JSON."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  moldau bench compare --peer ~/kafka_2.13-4.4.0",
+            "  moldau bench compare --peer ~/kafka_2.13-4.4.0 --cells P1,F1,L1 --rounds 5 --out result.json",
+            "  moldau bench compare --peer-command './start.sh {dir} {port} {controllerPort}' --quick",
+            "  moldau bench compare --list"
+        })
+final class BenchCompareCommand implements Callable<Integer> {
+
+    private static final Effort QUICK = new Effort(Duration.ofSeconds(2), 0.05);
+
+    private final ToolContext context;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "DIR",
+            description = "An unpacked distribution of Apache Kafka, or a folder of its jars. Without a peer Moldau is"
+                    + " measured alone.")
+    private @Nullable Path peer;
+
+    @Option(
+            names = "--peer-command",
+            paramLabel = "COMMAND",
+            description = "Runs one node of another broker in the foreground, and prepares its folder where that is"
+                    + " empty. {dir}, {port}, {controllerPort}, {heap}, {id}, {voters}, {replicas} and {settings}, a file"
+                    + " of broker properties, are replaced.")
+    private @Nullable String peerCommand;
+
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            defaultValue = "",
+            description = "Heap of every node, like 1g (default: what each broker ships with).")
+    private String heap = "";
+
+    @Option(
+            names = "--cells",
+            paramLabel = "NAME",
+            split = ",",
+            description = "What is measured, as --list names it (default: all).")
+    private List<String> chosen = List.of();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "How often each broker is measured in each cell (default: 3, with --quick 1).")
+    private @Nullable Integer rounds;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "How long a load is measured in each round (default: 6, with --quick 2).")
+    private @Nullable Integer seconds;
+
+    @Option(
+            names = "--quick",
+            description = "One short round with little warm-up and data: shows that it works, proves nothing.")
+    private boolean quick;
+
+    @Option(names = "--list", description = "Only say which cells there are.")
+    private boolean list;
+
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "Where nodes keep their data meanwhile, some GB of it (default: here).")
+    private @Nullable Path folder;
+
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Also write the JSON, with every round, into this file.")
+    private @Nullable Path out;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    private final AtomicBoolean stopped = new AtomicBoolean();
+
+    BenchCompareCommand(ToolContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        List<Cell> cells = cells();
+        if (list) {
+            cells.forEach(cell -> context.out().println(String.format("%-4s %s", cell.name(), cell.description())));
+            context.out().flush();
+            return ClusterCommand.DONE;
+        }
+        if (quick) {
+            context.note("quick: so little warm-up and data shows that it works, and proves nothing");
+        }
+        List<Subject> subjects = subjects();
+        var clock = new Clock(context.time(), stopped::get);
+        var ports = new PortFinder(ProcessHandle.current().pid());
+        Path top = Files.createTempDirectory((folder == null ? Path.of("") : folder).toAbsolutePath(), "moldau-bench-");
+        List<Stage> stages = new ArrayList<>();
+        for (Subject subject : subjects) {
+            stages.add(new Stage(subject, top.resolve("broker-" + stages.size()), ports, clock, effort()));
+        }
+        try (var _ = context.machine().onStop(() -> {
+            stopped.set(true);
+            stages.forEach(Stage::kill);
+        })) {
+            var system = ManagementFactory.getOperatingSystemMXBean();
+            try {
+                Report report = new Comparison(stages, clock, system::getSystemLoadAverage, context::note)
+                        .run(conditions(subjects), cells, rounds());
+                if (out != null) {
+                    Files.writeString(out, Json.indented(report.json()) + "\n");
+                    context.note(out + " is written");
+                }
+                context.print(json, report.json(), report.table());
+                return report.isComplete() ? ClusterCommand.DONE : Tool.REFUSED;
+            } finally {
+                stages.forEach(Stage::kill);
+                for (Stage stage : stages) {
+                    stage.close();
+                }
+                Files.delete(top);
+            }
+        }
+    }
+
+    private int rounds() {
+        return atLeastOne("--rounds", rounds == null ? (quick ? 1 : 3) : rounds);
+    }
+
+    private Effort effort() {
+        Effort usual = quick ? QUICK : new Effort(Duration.ofSeconds(6), 1);
+        return seconds == null
+                ? usual
+                : new Effort(Duration.ofSeconds(atLeastOne("--seconds", seconds)), usual.share());
+    }
+
+    private static int atLeastOne(String option, int given) {
+        if (given < 1) {
+            throw new ToolException(option + " is " + given + ", and must be 1 or more.", "Give another number.");
+        }
+        return given;
+    }
+
+    private List<Cell> cells() {
+        List<Cell> all = Cells.all(BenchClientCells.all(context.clients()));
+        for (String name : chosen) {
+            if (all.stream().noneMatch(cell -> cell.name().equalsIgnoreCase(name))) {
+                throw new ToolException(
+                        "There is no cell '" + name + "'.", "'moldau bench compare --list' names all of them.");
+            }
+        }
+        return chosen.isEmpty()
+                ? all
+                : all.stream()
+                        .filter(cell -> chosen.stream().anyMatch(it -> it.equalsIgnoreCase(cell.name())))
+                        .toList();
+    }
+
+    private List<Subject> subjects() throws IOException {
+        String launcher = System.getProperty("moldau.launcher");
+        if (launcher == null) {
+            throw new ToolException(
+                    "The launcher of nodes is not known.", "Run 'bin/moldau bench compare', which tells it.");
+        }
+        List<Subject> subjects = new ArrayList<>();
+        subjects.add(new MoldauSubject("Moldau " + version(), Path.of(launcher), heap));
+        if (peer != null && peerCommand != null) {
+            throw new ToolException("--peer and --peer-command exclude each other.", "Give one of the two.");
+        }
+        if (peer != null) {
+            try {
+                Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+                subjects.add(KafkaSubject.of(java, peer, heap));
+            } catch (IllegalArgumentException e) {
+                throw new ToolException(
+                        "--peer is no Apache Kafka: " + e.getMessage() + ".",
+                        "Name the folder that its archive unpacks to, or start another broker by --peer-command.");
+            }
+        }
+        if (peerCommand != null) {
+            subjects.add(new CommandSubject("peer", peerCommand, heap));
+        }
+        return subjects;
+    }
+
+    private static String version() {
+        return Objects.requireNonNullElse(
+                BenchCompareCommand.class.getPackage().getImplementationVersion(), "(from classes)");
+    }
+
+    private Map<String, Object> conditions(List<Subject> subjects) {
+        Map<String, Object> conditions = new LinkedHashMap<>();
+        conditions.put("at", Instant.ofEpochMilli(context.time().milliseconds()).toString());
+        conditions.put("processors", Runtime.getRuntime().availableProcessors());
+        conditions.put("system", property("os.name") + " " + property("os.version") + " " + property("os.arch"));
+        conditions.put("java", property("java.vm.name") + " " + property("java.vm.version"));
+        conditions.put(
+                "heaps",
+                subjects.stream()
+                        .map(it ->
+                                it.heap().isEmpty() ? "as shipped" : it.heap().toLowerCase(Locale.ROOT))
+                        .toList());
+        conditions.put("rounds", rounds());
+        conditions.put("seconds", effort().time().toSeconds());
+        conditions.put("quick", quick);
+        return conditions;
+    }
+
+    private static String property(String name) {
+        return Objects.requireNonNull(System.getProperty(name), name);
+    }
+}

@@ -1,0 +1,107 @@
+package io.moldau.ops.safety;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.ops.chaos.cluster.ClusterPlan;
+import io.moldau.ops.chaos.cluster.NodeHandle;
+import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.testing.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The complete replicas of a partition outlive an empty one and a reassignment.
+@Timeout(600)
+class LostReplicasIT {
+
+    private static final String TOPIC = "orders";
+
+    @TempDir
+    private Path folder;
+
+    private Drill start(int minInSync) throws Exception {
+        return Drill.start(ClusterPlan.of(Subject.MOLDAU, folder)
+                .controllers(9)
+                .brokers(1, 2, 3)
+                .with("min.insync.replicas", Integer.toString(minInSync)));
+    }
+
+    @Test
+    void theLastToStopDoesNotLeadWithANewDisk() throws Exception {
+        try (var drill = start(1)) {
+            drill.write(TOPIC, 1, 2, 3);
+            drill.cluster().brokers().forEach(NodeHandle::stop);
+            drill.wipe(3);
+
+            drill.launch(1, 2, 3);
+            drill.awaitReady(1, 2, 3);
+            drill.awaitInSync(TOPIC, 3);
+
+            drill.assertKept(TOPIC);
+            assertThat(drill.segment(3, TOPIC)).hasSameBinaryContentAs(drill.segment(1, TOPIC));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void aKilledLeaderDoesNotLeadAgainWithANewDisk() throws Exception {
+        try (var drill = start(2)) {
+            drill.write(TOPIC, 1, 2, 3);
+            drill.kill(2);
+            drill.awaitInSync(TOPIC, 2);
+            drill.kill(3);
+            drill.awaitInSync(TOPIC, 1);
+            drill.wipe(1);
+
+            drill.launch(2, 3);
+            drill.awaitReady(2, 3);
+            Await.pass(Duration.ofSeconds(2));
+            var leaderMeanwhile = drill.partition(TOPIC).leader();
+            drill.restartBroker(1);
+            drill.awaitInSync(TOPIC, 3);
+
+            drill.assertKept(TOPIC);
+            // A kill within one boot of the machine loses nothing, so the last follower was eligible.
+            assertThat(leaderMeanwhile).isNotNull().extracting(Node::id).isEqualTo(3);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void aReassignmentKeepsTheRemovedReplicaUntilTheOthersAreInSync() throws Exception {
+        try (var drill = start(2)) {
+            var admin = drill.cluster().view().admin();
+            admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3)))))
+                    .all()
+                    .get();
+            drill.node(2).stop();
+            drill.awaitInSync(TOPIC, 2);
+            drill.fill(TOPIC);
+
+            admin.alterPartitionReassignments(Map.of(
+                            new TopicPartition(TOPIC, 0), Optional.of(new NewPartitionReassignment(List.of(1, 2)))))
+                    .all()
+                    .get();
+            Await.pass(Duration.ofSeconds(2));
+
+            assertThat(drill.segment(3, TOPIC)).hasSameBinaryContentAs(drill.segment(1, TOPIC));
+            assertThat(drill.partition(TOPIC).isr()).extracting(Node::id).containsExactlyInAnyOrder(1, 3);
+            drill.restartBroker(2);
+            drill.await(
+                    "the reassignment to end",
+                    () -> drill.partition(TOPIC).replicas().size() == 2);
+            assertThat(drill.segment(2, TOPIC)).hasSameBinaryContentAs(drill.segment(1, TOPIC));
+            drill.assertKept(TOPIC);
+        }
+    }
+}
