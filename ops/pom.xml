@@ -18,6 +18,9 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
   </dependencies>
   <build>
+    <!-- Not the usual folders: a checkout that was built at an older commit has stale classes there. -->
+    <outputDirectory>${project.build.directory}/no-classes</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/no-test-classes</testOutputDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
