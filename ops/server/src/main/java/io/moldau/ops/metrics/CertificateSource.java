@@ -17,10 +17,10 @@ final class CertificateSource implements MetricSource {
     public void collect(Samples into) {
         for (ListenerCertificates.State state : certificates.get()) {
             if (state.certificate() != null) {
-                into.add(Metrics.CERTIFICATE_EXPIRY, state.expiresMs() / 1e3, state.listener());
+                into.add(SecurityCatalog.CERTIFICATE_EXPIRY, state.expiresMs() / 1e3, state.listener());
             }
-            into.add(Metrics.CERTIFICATE_REFUSED, state.refusal() == null ? 0 : 1, state.listener());
-            into.add(Metrics.CERTIFICATE_RENEWALS, state.renewals(), state.listener());
+            into.add(SecurityCatalog.CERTIFICATE_REFUSED, state.refusal() == null ? 0 : 1, state.listener());
+            into.add(SecurityCatalog.CERTIFICATE_RENEWALS, state.renewals(), state.listener());
         }
     }
 }

@@ -113,7 +113,7 @@ final class ClientRecorder implements ClientMetricsReceiver, MetricSource {
 
     private static Samples.Labels info(ClientInstance client, Map<String, String> about) {
         return Samples.labels(
-                Metrics.CLIENT_INFO,
+                RequestCatalog.CLIENT_INFO,
                 client.clientId(),
                 client.id().toString(),
                 client.software().name(),
@@ -130,15 +130,15 @@ final class ClientRecorder implements ClientMetricsReceiver, MetricSource {
     @Override
     public synchronized void collect(Samples into) {
         forgetTheSilent(time.nanoseconds());
-        into.add(Metrics.CLIENTS_TOLD, clients.size());
-        into.add(Metrics.CLIENT_SERIES, told);
-        into.add(Metrics.CLIENT_LEFT_OFF, clientsLeftOff, "clients");
-        into.add(Metrics.CLIENT_LEFT_OFF, seriesLeftOff, "series");
-        into.add(Metrics.CLIENT_LEFT_OFF, longLeftOff, "length");
-        into.add(Metrics.CLIENT_LEFT_OFF, kindsLeftOff, "kind");
+        into.add(RequestCatalog.CLIENTS_TOLD, clients.size());
+        into.add(RequestCatalog.CLIENT_SERIES, told);
+        into.add(RequestCatalog.CLIENT_LEFT_OFF, clientsLeftOff, "clients");
+        into.add(RequestCatalog.CLIENT_LEFT_OFF, seriesLeftOff, "series");
+        into.add(RequestCatalog.CLIENT_LEFT_OFF, longLeftOff, "length");
+        into.add(RequestCatalog.CLIENT_LEFT_OFF, kindsLeftOff, "kind");
         Map<String, MetricDefinition> definitions = new HashMap<>();
         for (Client client : clients.values()) {
-            into.addLabelled(Metrics.CLIENT_INFO, client.info(), 1);
+            into.addLabelled(RequestCatalog.CLIENT_INFO, client.info(), 1);
             for (ClientSeries series : client.series()) {
                 into.addLabelled(
                         definitions.computeIfAbsent(series.name(), name -> series.definition()),

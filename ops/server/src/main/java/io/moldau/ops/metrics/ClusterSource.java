@@ -42,34 +42,34 @@ final class ClusterSource implements MetricSource {
         var roles = new TreeSet<String>();
         node.config().roles().forEach(role -> roles.add(role.name().toLowerCase(Locale.ROOT)));
         into.add(
-                Metrics.NODE_INFO,
+                NodeCatalog.NODE_INFO,
                 1,
                 version,
                 Integer.toString(node.config().nodeId()),
                 node.clusterId(),
                 String.join(",", roles));
         into.add(
-                Metrics.NODE_READY,
+                NodeCatalog.NODE_READY,
                 node.serving().getAsBoolean() && !node.stopping().getAsBoolean() && !node.isRecovering() ? 1 : 0);
-        into.add(Metrics.BROKER_STATE, brokerState());
-        into.add(Metrics.NODE_TIME, node.time().milliseconds() / 1e3);
-        reached.get().forEach((listener, itself) -> into.add(Metrics.LISTENER_REACHED, itself ? 1 : 0, listener));
+        into.add(NodeCatalog.BROKER_STATE, brokerState());
+        into.add(NodeCatalog.NODE_TIME, node.time().milliseconds() / 1e3);
+        reached.get().forEach((listener, itself) -> into.add(NodeCatalog.LISTENER_REACHED, itself ? 1 : 0, listener));
         var network = node.network().get();
-        into.add(Metrics.REQUEST_MEMORY, network.requestBytes());
-        into.add(Metrics.REQUEST_MEMORY_LIMIT, network.requestBytesLimit());
-        into.add(Metrics.UNSENT, network.unsentBytes());
-        into.add(Metrics.NETTY_POOLED, network.pooledBytes());
+        into.add(RequestCatalog.REQUEST_MEMORY, network.requestBytes());
+        into.add(RequestCatalog.REQUEST_MEMORY_LIMIT, network.requestBytesLimit());
+        into.add(RequestCatalog.UNSENT, network.unsentBytes());
+        into.add(RequestCatalog.NETTY_POOLED, network.pooledBytes());
         if (network.directBytes() >= 0) {
-            into.add(Metrics.NETTY_DIRECT, network.directBytes());
+            into.add(RequestCatalog.NETTY_DIRECT, network.directBytes());
         }
         MetadataImage image = node.image().get();
         MetadataFetcher.Progress progress = node.metadataProgress().get();
-        into.add(Metrics.METADATA_LAG, progress.entriesBehind());
-        into.add(Metrics.METADATA_SILENCE, progress.silentNanos() / 1e9);
-        into.add(Metrics.METADATA_OFFSET, image.offset());
-        into.add(Metrics.METADATA_TIMESTAMP, image.provenance().timestampMs());
+        into.add(ReplicaCatalog.METADATA_LAG, progress.entriesBehind());
+        into.add(ReplicaCatalog.METADATA_SILENCE, progress.silentNanos() / 1e9);
+        into.add(ReplicaCatalog.METADATA_OFFSET, image.offset());
+        into.add(ReplicaCatalog.METADATA_TIMESTAMP, image.provenance().timestampMs());
         into.add(
-                Metrics.BROKERS,
+                ReplicaCatalog.BROKERS,
                 image.cluster().brokers().stream()
                         .filter(broker -> !broker.fenced())
                         .count());
@@ -77,7 +77,7 @@ final class ClusterSource implements MetricSource {
             broker.listeners().stream()
                     .findFirst()
                     .ifPresent(at -> into.add(
-                            Metrics.BROKER_INFO, 1, Integer.toString(broker.id()), at.host() + ":" + at.port()));
+                            ReplicaCatalog.BROKER_INFO, 1, Integer.toString(broker.id()), at.host() + ":" + at.port()));
         }
         MetadataQuorum quorum = node.quorum().get();
         if (quorum != null) {
@@ -94,7 +94,7 @@ final class ClusterSource implements MetricSource {
     }
 
     private void controller(MetadataQuorum quorum, MetadataImage image, Samples into) {
-        into.add(Metrics.ACTIVE_CONTROLLER, quorum.state().leading() ? 1 : 0);
+        into.add(ReplicaCatalog.ACTIVE_CONTROLLER, quorum.state().leading() ? 1 : 0);
         int partitions = 0;
         int offline = 0;
         int imbalanced = 0;
@@ -108,33 +108,33 @@ final class ClusterSource implements MetricSource {
                 }
             }
         }
-        into.add(Metrics.GLOBAL_TOPICS, image.topics().topics().size());
-        into.add(Metrics.GLOBAL_PARTITIONS, partitions);
-        into.add(Metrics.OFFLINE_PARTITIONS, offline);
-        into.add(Metrics.IMBALANCE, imbalanced);
+        into.add(ReplicaCatalog.GLOBAL_TOPICS, image.topics().topics().size());
+        into.add(ReplicaCatalog.GLOBAL_PARTITIONS, partitions);
+        into.add(ReplicaCatalog.OFFLINE_PARTITIONS, offline);
+        into.add(ReplicaCatalog.IMBALANCE, imbalanced);
         long fenced = image.cluster().brokers().stream()
                 .filter(BrokerRegistration::fenced)
                 .count();
-        into.add(Metrics.FENCED_BROKERS, fenced);
-        into.add(Metrics.ACTIVE_BROKERS, image.cluster().brokers().size() - fenced);
+        into.add(ReplicaCatalog.FENCED_BROKERS, fenced);
+        into.add(ReplicaCatalog.ACTIVE_BROKERS, image.cluster().brokers().size() - fenced);
     }
 
     private void quorum(MetadataQuorum quorum, Samples into) {
         QuorumState state = quorum.state();
         QuorumDescription description = quorum.describe();
         int self = node.config().nodeId();
-        into.add(Metrics.QUORUM_LEADER, state.leaderId());
-        into.add(Metrics.QUORUM_EPOCH, state.epoch());
-        into.add(Metrics.QUORUM_HIGH_WATERMARK, description.highWatermark());
-        into.add(Metrics.QUORUM_VOTERS, state.voters().size());
+        into.add(QuorumCatalog.QUORUM_LEADER, state.leaderId());
+        into.add(QuorumCatalog.QUORUM_EPOCH, state.epoch());
+        into.add(QuorumCatalog.QUORUM_HIGH_WATERMARK, description.highWatermark());
+        into.add(QuorumCatalog.QUORUM_VOTERS, state.voters().size());
         boolean voter = state.voters().stream().anyMatch(it -> it.nodeId() == self);
-        into.add(Metrics.QUORUM_ROLE, 1, state.leading() ? "leader" : voter ? "follower" : "observer");
+        into.add(QuorumCatalog.QUORUM_ROLE, 1, state.leading() ? "leader" : voter ? "follower" : "observer");
         AppliedMetadata.Position applied = quorum.applied().position();
-        into.add(Metrics.QUORUM_APPLY_LAG, Math.max(0, description.highWatermark() - 1 - applied.index()));
+        into.add(QuorumCatalog.QUORUM_APPLY_LAG, Math.max(0, description.highWatermark() - 1 - applied.index()));
         long leaderEnd = -1;
         for (QuorumDescription.Replica replica : description.voters()) {
             if (replica.nodeId() == self) {
-                into.add(Metrics.QUORUM_LOG_END, replica.logEndOffset());
+                into.add(QuorumCatalog.QUORUM_LOG_END, replica.logEndOffset());
                 leaderEnd = replica.logEndOffset();
             }
         }
@@ -143,29 +143,29 @@ final class ClusterSource implements MetricSource {
             for (QuorumDescription.Replica replica : description.voters()) {
                 String id = Integer.toString(replica.nodeId());
                 if (replica.logEndOffset() >= 0) {
-                    into.add(Metrics.VOTER_LAG, Math.max(0, leaderEnd - replica.logEndOffset()), id);
+                    into.add(QuorumCatalog.VOTER_LAG, Math.max(0, leaderEnd - replica.logEndOffset()), id);
                 }
                 // A voter that this leader has never heard has been silent for the whole term.
                 long heardMs = replica.lastFetchMs() >= 0 ? replica.lastFetchMs() : quorum.leadingSinceMs();
                 if (heardMs >= 0) {
-                    into.add(Metrics.VOTER_SILENCE, Math.max(0, now - heardMs) / 1e3, id);
+                    into.add(QuorumCatalog.VOTER_SILENCE, Math.max(0, now - heardMs) / 1e3, id);
                 }
             }
         }
         SnapshotSource.Snapshot snapshot = quorum.snapshots().latest();
         if (snapshot != null) {
-            into.add(Metrics.SNAPSHOT_BYTES, snapshot.sizeInBytes());
-            into.add(Metrics.SNAPSHOT_OFFSET, snapshot.index());
+            into.add(QuorumCatalog.SNAPSHOT_BYTES, snapshot.sizeInBytes());
+            into.add(QuorumCatalog.SNAPSHOT_OFFSET, snapshot.index());
             long writtenMs = quorum.snapshots().latestWrittenMs();
             if (writtenMs >= 0) {
-                into.add(Metrics.SNAPSHOT_AGE, Math.max(0, node.time().milliseconds() - writtenMs) / 1e3);
+                into.add(QuorumCatalog.SNAPSHOT_AGE, Math.max(0, node.time().milliseconds() - writtenMs) / 1e3);
             }
         }
         OwnMetrics own = quorum.ownMetrics();
-        own.counters().forEach((it, count) -> into.add(Metrics.RATIS_EVENTS, count, it.component(), it.name()));
+        own.counters().forEach((it, count) -> into.add(QuorumCatalog.RATIS_EVENTS, count, it.component(), it.name()));
         own.timings()
                 .forEach((it, timing) -> into.addSummary(
-                        Metrics.RATIS_SECONDS, timing.count(), timing.nanos() / 1e9, it.component(), it.name()));
-        own.gauges().forEach((it, value) -> into.add(Metrics.RATIS_GAUGE, value, it.component(), it.name()));
+                        QuorumCatalog.RATIS_SECONDS, timing.count(), timing.nanos() / 1e9, it.component(), it.name()));
+        own.gauges().forEach((it, value) -> into.add(QuorumCatalog.RATIS_GAUGE, value, it.component(), it.name()));
     }
 }

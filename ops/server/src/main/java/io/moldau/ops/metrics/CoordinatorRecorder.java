@@ -71,18 +71,18 @@ final class CoordinatorRecorder implements CoordinatorMetrics, GroupEvents, Metr
 
     @Override
     public void collect(Samples into) {
-        into.add(Metrics.SHARDS_LOADED, loaded);
-        into.add(Metrics.SHARD_RECORDS, loadedRecords);
-        into.add(Metrics.SHARD_LOAD_SECONDS, loads);
-        into.add(Metrics.SHARDS_FAILED, failed);
-        into.add(Metrics.SHARDS_UNLOADED, unloaded);
-        into.add(Metrics.COORDINATOR_BATCHES, batches);
-        into.add(Metrics.COORDINATOR_RECORDS, records);
-        failures.forEach((error, count) -> into.add(Metrics.COORDINATOR_FAILURES, count, error.name()));
-        into.add(Metrics.COORDINATOR_COMMIT_SECONDS, commits);
-        into.add(Metrics.CONSUMER_GROUP_REBALANCES, consumerRebalances);
-        into.add(Metrics.CLASSIC_GROUP_REBALANCES, classicRebalances);
-        into.add(Metrics.SHARE_GROUP_REBALANCES, shareRebalances);
-        into.add(Metrics.STREAMS_GROUP_REBALANCES, streamsRebalances);
+        into.add(GroupCatalog.SHARDS_LOADED, loaded);
+        into.add(GroupCatalog.SHARD_RECORDS, loadedRecords);
+        into.add(GroupCatalog.SHARD_LOAD_SECONDS, loads);
+        into.add(GroupCatalog.SHARDS_FAILED, failed);
+        into.add(GroupCatalog.SHARDS_UNLOADED, unloaded);
+        into.add(GroupCatalog.COORDINATOR_BATCHES, batches);
+        into.add(GroupCatalog.COORDINATOR_RECORDS, records);
+        failures.forEach((error, count) -> into.add(GroupCatalog.COORDINATOR_FAILURES, count, error.name()));
+        into.add(GroupCatalog.COORDINATOR_COMMIT_SECONDS, commits);
+        into.add(GroupCatalog.CONSUMER_GROUP_REBALANCES, consumerRebalances);
+        into.add(GroupCatalog.CLASSIC_GROUP_REBALANCES, classicRebalances);
+        into.add(GroupCatalog.SHARE_GROUP_REBALANCES, shareRebalances);
+        into.add(GroupCatalog.STREAMS_GROUP_REBALANCES, streamsRebalances);
     }
 }

@@ -9,7 +9,7 @@ record HazardSource(Hazards hazards) implements MetricSource {
     @Override
     public void collect(Samples into) {
         for (Hazard kind : Hazard.values()) {
-            into.add(Metrics.HAZARDS, hazards.count(kind), kind.label());
+            into.add(NodeCatalog.HAZARDS, hazards.count(kind), kind.label());
         }
     }
 }

@@ -146,40 +146,40 @@ final class LogRecorder implements LogMetrics, MetricSource {
     @Override
     public void collect(Samples into) {
         collectCleaner(into);
-        into.add(Metrics.LOG_APPENDED, appended);
-        into.add(Metrics.LOCK_CONTENDED, contended);
-        into.add(Metrics.FLUSH_SECONDS, flushes);
-        into.add(Metrics.SEGMENTS_ROLLED, rolled);
-        into.add(Metrics.SEGMENTS_DELETED, deleted);
-        into.add(Metrics.LOG_DELETED, deletedBytes);
-        into.add(Metrics.HELD_BY_FUTURE, retention.heldByFuture());
-        into.add(Metrics.DOOMED_BYTES, retention.doomedBytes());
-        into.add(Metrics.RECOVERY_LOGS_LEFT, recovery.logsLeft());
-        into.add(Metrics.RECOVERY_BYTES_LEFT, recovery.bytesLeft());
-        into.add(Metrics.RECOVERIES, recoveries);
-        into.add(Metrics.RECOVERED_BYTES, recoveredBytes);
-        into.add(Metrics.CUT_BYTES, cutBytes);
-        into.add(Metrics.INDEX_REBUILDS, indexes);
-        into.add(Metrics.DAMAGES_FOUND, damagesFound);
-        into.add(Metrics.DAMAGES, damaged);
-        into.add(Metrics.DAMAGES_HOPELESS, hopeless);
-        into.add(Metrics.SEGMENTS_MENDED, mended);
-        into.add(Metrics.SCRUBBED, scrubbed);
+        into.add(LogCatalog.LOG_APPENDED, appended);
+        into.add(LogCatalog.LOCK_CONTENDED, contended);
+        into.add(LogCatalog.FLUSH_SECONDS, flushes);
+        into.add(LogCatalog.SEGMENTS_ROLLED, rolled);
+        into.add(LogCatalog.SEGMENTS_DELETED, deleted);
+        into.add(LogCatalog.LOG_DELETED, deletedBytes);
+        into.add(LogCatalog.HELD_BY_FUTURE, retention.heldByFuture());
+        into.add(LogCatalog.DOOMED_BYTES, retention.doomedBytes());
+        into.add(LogCatalog.RECOVERY_LOGS_LEFT, recovery.logsLeft());
+        into.add(LogCatalog.RECOVERY_BYTES_LEFT, recovery.bytesLeft());
+        into.add(LogCatalog.RECOVERIES, recoveries);
+        into.add(LogCatalog.RECOVERED_BYTES, recoveredBytes);
+        into.add(LogCatalog.CUT_BYTES, cutBytes);
+        into.add(LogCatalog.INDEX_REBUILDS, indexes);
+        into.add(LogCatalog.DAMAGES_FOUND, damagesFound);
+        into.add(LogCatalog.DAMAGES, damaged);
+        into.add(LogCatalog.DAMAGES_HOPELESS, hopeless);
+        into.add(LogCatalog.SEGMENTS_MENDED, mended);
+        into.add(LogCatalog.SCRUBBED, scrubbed);
     }
 
     private void collectCleaner(Samples into) {
-        into.add(Metrics.MAX_DIRTY_PERCENT, 100 * dirtiest);
+        into.add(LogCatalog.MAX_DIRTY_PERCENT, 100 * dirtiest);
         uncleanable.forEach((directory, logs) -> {
-            into.add(Metrics.UNCLEANABLE, logs.logs(), directory.toString());
-            into.add(Metrics.UNCLEANABLE_BYTES, logs.bytes(), directory.toString());
+            into.add(LogCatalog.UNCLEANABLE, logs.logs(), directory.toString());
+            into.add(LogCatalog.UNCLEANABLE_BYTES, logs.bytes(), directory.toString());
         });
-        into.add(Metrics.RECOPY_PERCENT, 100 * last.recopied());
-        into.add(Metrics.MAX_CLEAN_TIME, last.seconds());
-        into.add(Metrics.KEYS_UTILIZATION, 100 * last.keys());
-        into.add(Metrics.CLEANER_LOOKED, lookedSeconds);
-        into.add(Metrics.CLEANINGS, cleanings);
-        into.add(Metrics.CLEANING_FAILURES, cleaningFailures);
-        into.add(Metrics.CLEANER_READ, cleanerRead);
-        into.add(Metrics.CLEANER_WRITTEN, cleanerWritten);
+        into.add(LogCatalog.RECOPY_PERCENT, 100 * last.recopied());
+        into.add(LogCatalog.MAX_CLEAN_TIME, last.seconds());
+        into.add(LogCatalog.KEYS_UTILIZATION, 100 * last.keys());
+        into.add(LogCatalog.CLEANER_LOOKED, lookedSeconds);
+        into.add(LogCatalog.CLEANINGS, cleanings);
+        into.add(LogCatalog.CLEANING_FAILURES, cleaningFailures);
+        into.add(LogCatalog.CLEANER_READ, cleanerRead);
+        into.add(LogCatalog.CLEANER_WRITTEN, cleanerWritten);
     }
 }

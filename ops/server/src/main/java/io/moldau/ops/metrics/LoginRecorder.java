@@ -44,11 +44,11 @@ final class LoginRecorder implements LoginMetrics, MetricSource {
     @Override
     public void collect(Samples into) {
         ways.forEach((way, counters) -> {
-            into.add(Metrics.LOGINS, counters.accepted, way.listener(), way.mechanism());
-            into.add(Metrics.FAILED_LOGINS, counters.refused, way.listener(), way.mechanism());
-            into.add(Metrics.LOGINS_AGAIN, counters.acceptedAgain, way.listener(), way.mechanism());
-            into.add(Metrics.FAILED_LOGINS_AGAIN, counters.refusedAgain, way.listener(), way.mechanism());
-            into.add(Metrics.GUESSES_SLOWED, counters.slowed, way.listener(), way.mechanism());
+            into.add(SecurityCatalog.LOGINS, counters.accepted, way.listener(), way.mechanism());
+            into.add(SecurityCatalog.FAILED_LOGINS, counters.refused, way.listener(), way.mechanism());
+            into.add(SecurityCatalog.LOGINS_AGAIN, counters.acceptedAgain, way.listener(), way.mechanism());
+            into.add(SecurityCatalog.FAILED_LOGINS_AGAIN, counters.refusedAgain, way.listener(), way.mechanism());
+            into.add(SecurityCatalog.GUESSES_SLOWED, counters.slowed, way.listener(), way.mechanism());
         });
     }
 }

@@ -9,10 +9,10 @@ record MemorySource(MemoryBudget budget) implements MetricSource {
     public void collect(Samples into) {
         for (MemoryShare share : budget.shares()) {
             String label = share.use().label();
-            into.add(Metrics.MEMORY_SHARE_USED, (double) share.used(), label);
-            into.add(Metrics.MEMORY_SHARE_LIMIT, (double) share.limit(), label);
-            into.add(Metrics.MEMORY_SHARE_REFUSALS, (double) share.refusals(), label);
-            into.add(Metrics.MEMORY_SHARE_EVICTIONS, (double) share.evictions(), label);
+            into.add(RequestCatalog.MEMORY_SHARE_USED, (double) share.used(), label);
+            into.add(RequestCatalog.MEMORY_SHARE_LIMIT, (double) share.limit(), label);
+            into.add(RequestCatalog.MEMORY_SHARE_REFUSALS, (double) share.refusals(), label);
+            into.add(RequestCatalog.MEMORY_SHARE_EVICTIONS, (double) share.evictions(), label);
         }
     }
 }

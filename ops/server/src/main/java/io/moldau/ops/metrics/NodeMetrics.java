@@ -101,7 +101,7 @@ public final class NodeMetrics implements AutoCloseable {
     /// What can be said of a node that has not finished its start: it is not ready, and why.
     public Exposition scrapeWhileStarting() {
         var samples = new Samples();
-        samples.add(Metrics.NODE_READY, 0);
+        samples.add(NodeCatalog.NODE_READY, 0);
         new HazardSource(hazards()).collect(samples);
         return new Exposition(new ByteArrayOutputStream(), samples);
     }

@@ -71,9 +71,9 @@ final class PartitionRecorder implements MetadataPublisher, MetricSource {
 
     @Override
     public void collect(Samples into) {
-        into.add(Metrics.ISR_SHRINKS, shrinks);
-        into.add(Metrics.ISR_EXPANDS, expands);
-        into.add(Metrics.LEADER_CHANGES, leaderChanges);
-        into.add(Metrics.UNCLEAN_ELECTIONS, unclean);
+        into.add(ReplicaCatalog.ISR_SHRINKS, shrinks);
+        into.add(ReplicaCatalog.ISR_EXPANDS, expands);
+        into.add(ReplicaCatalog.LEADER_CHANGES, leaderChanges);
+        into.add(ReplicaCatalog.UNCLEAN_ELECTIONS, unclean);
     }
 }

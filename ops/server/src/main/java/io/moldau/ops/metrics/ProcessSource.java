@@ -26,22 +26,22 @@ final class ProcessSource implements MetricSource {
     @Override
     public void collect(Samples into) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            into.add(Metrics.OPEN_FILES, system.getOpenFileDescriptorCount());
-            into.add(Metrics.MAX_FILES, system.getMaxFileDescriptorCount());
-            into.add(Metrics.CPU_SECONDS, system.getProcessCpuTime() / 1e9);
+            into.add(NodeCatalog.OPEN_FILES, system.getOpenFileDescriptorCount());
+            into.add(NodeCatalog.MAX_FILES, system.getMaxFileDescriptorCount());
+            into.add(NodeCatalog.CPU_SECONDS, system.getProcessCpuTime() / 1e9);
         }
         collectDescriptors(OpenFiles.ofProcess(), into);
-        tell(STATUS, "VmRSS:", 1 << 10, Metrics.RESIDENT, into);
-        tell(IO, "read_bytes:", 1, Metrics.DISK_READ, into);
-        tell(IO, "write_bytes:", 1, Metrics.DISK_WRITTEN, into);
+        tell(STATUS, "VmRSS:", 1 << 10, NodeCatalog.RESIDENT, into);
+        tell(IO, "read_bytes:", 1, NodeCatalog.DISK_READ, into);
+        tell(IO, "write_bytes:", 1, NodeCatalog.DISK_WRITTEN, into);
         if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
                 && threads.isThreadAllocatedMemorySupported()) {
-            into.add(Metrics.ALLOCATED, threads.getTotalThreadAllocatedBytes());
+            into.add(NodeCatalog.ALLOCATED, threads.getTotalThreadAllocatedBytes());
         }
-        into.add(Metrics.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
+        into.add(NodeCatalog.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             into.addSummary(
-                    Metrics.COLLECTIONS,
+                    NodeCatalog.COLLECTIONS,
                     collector.getCollectionCount(),
                     collector.getCollectionTime() / 1e3,
                     collector.getName());
@@ -52,15 +52,15 @@ final class ProcessSource implements MetricSource {
         DescriptorBudget budget = files.budget();
         for (DescriptorBudget.Use use : DescriptorBudget.Use.values()) {
             String label = use.name().toLowerCase(Locale.ROOT);
-            into.add(Metrics.DESCRIPTORS_USED, budget.used(use), label);
-            into.add(Metrics.DESCRIPTORS_LIMIT, budget.limit(use), label);
+            into.add(NodeCatalog.DESCRIPTORS_USED, budget.used(use), label);
+            into.add(NodeCatalog.DESCRIPTORS_LIMIT, budget.limit(use), label);
             // Which of the refused connections was a node's is not known.
             if (use != DescriptorBudget.Use.NODES) {
-                into.add(Metrics.DESCRIPTORS_REFUSED, (double) budget.refusals(use), label);
+                into.add(NodeCatalog.DESCRIPTORS_REFUSED, (double) budget.refusals(use), label);
             }
         }
-        into.add(Metrics.IDLE_FILES_CLOSED, (double) files.closedCount());
-        into.add(Metrics.IDLE_FILES_REOPENED, (double) files.reopenedCount());
+        into.add(NodeCatalog.IDLE_FILES_CLOSED, (double) files.closedCount());
+        into.add(NodeCatalog.IDLE_FILES_REOPENED, (double) files.reopenedCount());
     }
 
     /// What Linux says in a line of one of its files; nothing where there is none, or it may not be read.

@@ -57,7 +57,7 @@ final class PrometheusEndpoint implements AutoCloseable {
     private synchronized Samples collect() {
         long began = time.nanoseconds();
         var samples = new Samples();
-        samples.add(Metrics.SCRAPE_SECONDS, lastSeconds);
+        samples.add(NodeCatalog.SCRAPE_SECONDS, lastSeconds);
         for (MetricSource source : sources) {
             source.collect(samples);
         }

@@ -92,20 +92,20 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
 
     @Override
     public void collect(Samples into) {
-        into.add(Metrics.QUORUM_LEADER_CHANGES, leaderChanges);
-        into.add(Metrics.COMMIT_SECONDS, commits);
-        into.add(Metrics.COMMITTED_BYTES, committedBytes);
-        into.add(Metrics.FENCED_BATCHES, fenced);
-        into.add(Metrics.EPOCH_MISMATCHES, mismatches);
-        into.add(Metrics.CHANNEL_RESETS, resets);
-        into.add(Metrics.SNAPSHOTS, snapshots);
-        into.add(Metrics.CONTROLLER_ACTIVATIONS, activations);
-        operations.forEach((name, count) -> into.add(Metrics.CONTROLLER_OPERATIONS, count, name));
-        into.add(Metrics.CONTROLLER_SECONDS, operationTimes);
-        into.add(Metrics.CONTROLLER_BATCHES, batches);
-        into.add(Metrics.CONTROLLER_RECORDS, records);
-        into.add(Metrics.CONTROLLER_OVERLOADED, overloaded);
-        into.add(Metrics.CONTROLLER_FENCED, brokersFenced);
-        into.add(Metrics.CONTROLLER_LEFT_FULL, leadersLeftFull);
+        into.add(QuorumCatalog.QUORUM_LEADER_CHANGES, leaderChanges);
+        into.add(QuorumCatalog.COMMIT_SECONDS, commits);
+        into.add(QuorumCatalog.COMMITTED_BYTES, committedBytes);
+        into.add(QuorumCatalog.FENCED_BATCHES, fenced);
+        into.add(QuorumCatalog.EPOCH_MISMATCHES, mismatches);
+        into.add(QuorumCatalog.CHANNEL_RESETS, resets);
+        into.add(QuorumCatalog.SNAPSHOTS, snapshots);
+        into.add(QuorumCatalog.CONTROLLER_ACTIVATIONS, activations);
+        operations.forEach((name, count) -> into.add(QuorumCatalog.CONTROLLER_OPERATIONS, count, name));
+        into.add(QuorumCatalog.CONTROLLER_SECONDS, operationTimes);
+        into.add(QuorumCatalog.CONTROLLER_BATCHES, batches);
+        into.add(QuorumCatalog.CONTROLLER_RECORDS, records);
+        into.add(QuorumCatalog.CONTROLLER_OVERLOADED, overloaded);
+        into.add(QuorumCatalog.CONTROLLER_FENCED, brokersFenced);
+        into.add(QuorumCatalog.CONTROLLER_LEFT_FULL, leadersLeftFull);
     }
 }

@@ -26,8 +26,8 @@ final class QuotaSource implements MetricSource {
         for (Allowance allowance : all) {
             waiting += allowance.throttleMs(now) > 0 ? 1 : 0;
         }
-        into.add(Metrics.QUOTAS_EXCEEDED, waiting);
-        into.add(Metrics.LEFT_OFF, Math.max(0, all.size() - most), "quotas");
+        into.add(RequestCatalog.QUOTAS_EXCEEDED, waiting);
+        into.add(NodeCatalog.LEFT_OFF, Math.max(0, all.size() - most), "quotas");
         if (all.size() > most) {
             // Counters move on while they are compared, so each is read once.
             record Counted(Allowance allowance, long throttled) {}
@@ -46,22 +46,22 @@ final class QuotaSource implements MetricSource {
         String clientId = allowance.clientId();
         switch (allowance.key()) {
             case PRODUCER_BYTE_RATE -> {
-                into.add(Metrics.PRODUCE_BYTE_RATE, allowance.rate(now), user, clientId);
-                into.add(Metrics.PRODUCE_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
+                into.add(RequestCatalog.PRODUCE_BYTE_RATE, allowance.rate(now), user, clientId);
+                into.add(RequestCatalog.PRODUCE_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
             }
             case CONSUMER_BYTE_RATE -> {
-                into.add(Metrics.FETCH_BYTE_RATE, allowance.rate(now), user, clientId);
-                into.add(Metrics.FETCH_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
+                into.add(RequestCatalog.FETCH_BYTE_RATE, allowance.rate(now), user, clientId);
+                into.add(RequestCatalog.FETCH_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
             }
             case REQUEST_PERCENTAGE -> {
-                into.add(Metrics.REQUEST_TIME, allowance.rate(now), user, clientId);
-                into.add(Metrics.REQUEST_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
+                into.add(RequestCatalog.REQUEST_TIME, allowance.rate(now), user, clientId);
+                into.add(RequestCatalog.REQUEST_THROTTLE_TIME, allowance.throttleMs(now), user, clientId);
             }
             default -> throw new IllegalStateException(allowance.key() + " is not counted for clients");
         }
         String quota = allowance.key().text();
-        into.add(Metrics.QUOTA_LIMIT, allowance.limit(), quota, user, clientId);
-        into.add(Metrics.QUOTA_THROTTLED, allowance.throttledCount(), quota, user, clientId);
-        into.add(Metrics.QUOTA_THROTTLED_SECONDS, allowance.throttledMs() / 1000.0, quota, user, clientId);
+        into.add(RequestCatalog.QUOTA_LIMIT, allowance.limit(), quota, user, clientId);
+        into.add(RequestCatalog.QUOTA_THROTTLED, allowance.throttledCount(), quota, user, clientId);
+        into.add(RequestCatalog.QUOTA_THROTTLED_SECONDS, allowance.throttledMs() / 1000.0, quota, user, clientId);
     }
 }

@@ -75,31 +75,31 @@ final class ReplicaSource implements MetricSource {
                 tell(partition, log, led, image, into);
             }
         }
-        into.add(Metrics.LEFT_OFF, partitions.size() - named, "partitions");
-        into.add(Metrics.PARTITION_COUNT, partitions.size());
-        into.add(Metrics.LEADER_COUNT, sums.leaders);
-        into.add(Metrics.UNDER_REPLICATED, sums.underReplicated);
-        into.add(Metrics.UNDER_MIN_ISR, sums.underMinIsr);
-        into.add(Metrics.AT_MIN_ISR, sums.atMinIsr);
-        into.add(Metrics.REASSIGNING, sums.reassigning);
-        into.add(Metrics.OFFLINE_REPLICAS, broker.partitions().offlineCount());
-        into.add(Metrics.PRODUCER_IDS, sums.producers);
-        into.add(Metrics.OPEN_TRANSACTIONS, sums.openTransactions);
-        throttle(broker.throttles().leader(), Metrics.LEADER_THROTTLED, "leader", into);
-        throttle(broker.throttles().follower(), Metrics.FOLLOWER_THROTTLED, "follower", into);
-        into.add(Metrics.LOG_BYTES, sums.bytes);
-        into.add(Metrics.PRODUCE_WAITS, sums.waits, "Produce");
-        into.add(Metrics.PRODUCE_WAITS, broker.verification().waiting(), "Verification");
-        into.add(Metrics.FETCH_SESSIONS, broker.fetchSessions().size());
-        into.add(Metrics.FETCH_SESSION_EVICTIONS, broker.fetchSessions().evictions());
+        into.add(NodeCatalog.LEFT_OFF, partitions.size() - named, "partitions");
+        into.add(ReplicaCatalog.PARTITION_COUNT, partitions.size());
+        into.add(ReplicaCatalog.LEADER_COUNT, sums.leaders);
+        into.add(ReplicaCatalog.UNDER_REPLICATED, sums.underReplicated);
+        into.add(ReplicaCatalog.UNDER_MIN_ISR, sums.underMinIsr);
+        into.add(ReplicaCatalog.AT_MIN_ISR, sums.atMinIsr);
+        into.add(ReplicaCatalog.REASSIGNING, sums.reassigning);
+        into.add(ReplicaCatalog.OFFLINE_REPLICAS, broker.partitions().offlineCount());
+        into.add(ReplicaCatalog.PRODUCER_IDS, sums.producers);
+        into.add(ReplicaCatalog.OPEN_TRANSACTIONS, sums.openTransactions);
+        throttle(broker.throttles().leader(), ReplicaCatalog.LEADER_THROTTLED, "leader", into);
+        throttle(broker.throttles().follower(), ReplicaCatalog.FOLLOWER_THROTTLED, "follower", into);
+        into.add(LogCatalog.LOG_BYTES, sums.bytes);
+        into.add(RequestCatalog.PRODUCE_WAITS, sums.waits, "Produce");
+        into.add(RequestCatalog.PRODUCE_WAITS, broker.verification().waiting(), "Verification");
+        into.add(RequestCatalog.FETCH_SESSIONS, broker.fetchSessions().size());
+        into.add(RequestCatalog.FETCH_SESSION_EVICTIONS, broker.fetchSessions().evictions());
         directories(into);
     }
 
     private static void throttle(ReplicationThrottle throttle, MetricDefinition rate, String side, Samples into) {
         into.add(rate, throttle.bytesPerSecond());
-        into.add(Metrics.THROTTLE_WAITS, throttle.waits(), side);
+        into.add(ReplicaCatalog.THROTTLE_WAITS, throttle.waits(), side);
         if (throttle.limit() != ReplicationThrottle.UNLIMITED) {
-            into.add(Metrics.THROTTLE_LIMIT, throttle.limit(), side);
+            into.add(ReplicaCatalog.THROTTLE_LIMIT, throttle.limit(), side);
         }
     }
 
@@ -130,30 +130,35 @@ final class ReplicaSource implements MetricSource {
     private static void tell(Partition partition, LogView log, @Nullable Led led, MetadataImage image, Samples into) {
         String topic = partition.topicPartition().topic();
         int index = partition.topicPartition().partition();
-        var labels = Samples.labels(Metrics.LOG_SIZE, topic, Integer.toString(index));
-        into.addLabelled(Metrics.LOG_SIZE, labels, log.sizeInBytes());
-        into.addLabelled(Metrics.LOG_START, labels, log.logStartOffset());
-        into.addLabelled(Metrics.LOG_END, labels, log.logEndOffset());
-        into.addLabelled(Metrics.LOG_SEGMENTS, labels, partition.log().segmentCount());
+        var labels = Samples.labels(LogCatalog.LOG_SIZE, topic, Integer.toString(index));
+        into.addLabelled(LogCatalog.LOG_SIZE, labels, log.sizeInBytes());
+        into.addLabelled(LogCatalog.LOG_START, labels, log.logStartOffset());
+        into.addLabelled(LogCatalog.LOG_END, labels, log.logEndOffset());
+        into.addLabelled(LogCatalog.LOG_SEGMENTS, labels, partition.log().segmentCount());
         if (led == null) {
             return;
         }
         PartitionRegistration registration = led.registration();
-        into.addLabelled(Metrics.CURRENT_OFFSET, labels, partition.highWatermark());
-        into.addLabelled(Metrics.OLDEST_OFFSET, labels, log.logStartOffset());
-        into.addLabelled(Metrics.PARTITION_ISR, labels, registration.isr().size());
+        into.addLabelled(ReplicaCatalog.CURRENT_OFFSET, labels, partition.highWatermark());
+        into.addLabelled(ReplicaCatalog.OLDEST_OFFSET, labels, log.logStartOffset());
         into.addLabelled(
-                Metrics.PARTITION_REPLICAS, labels, registration.replicas().size());
-        into.addLabelled(Metrics.PARTITION_LEADER, labels, registration.leader());
+                ReplicaCatalog.PARTITION_ISR, labels, registration.isr().size());
         into.addLabelled(
-                Metrics.PARTITION_PREFERRED, labels, registration.leader() == registration.preferredReplica() ? 1 : 0);
-        into.addLabelled(Metrics.PARTITION_UNDER_REPLICATED, labels, led.underReplicated() ? 1 : 0);
-        into.addLabelled(Metrics.PARTITION_UNDER_MIN_ISR, labels, led.underMinIsr() ? 1 : 0);
-        into.addLabelled(Metrics.PARTITION_AT_MIN_ISR, labels, led.atMinIsr() ? 1 : 0);
+                ReplicaCatalog.PARTITION_REPLICAS,
+                labels,
+                registration.replicas().size());
+        into.addLabelled(ReplicaCatalog.PARTITION_LEADER, labels, registration.leader());
+        into.addLabelled(
+                ReplicaCatalog.PARTITION_PREFERRED,
+                labels,
+                registration.leader() == registration.preferredReplica() ? 1 : 0);
+        into.addLabelled(ReplicaCatalog.PARTITION_UNDER_REPLICATED, labels, led.underReplicated() ? 1 : 0);
+        into.addLabelled(ReplicaCatalog.PARTITION_UNDER_MIN_ISR, labels, led.underMinIsr() ? 1 : 0);
+        into.addLabelled(ReplicaCatalog.PARTITION_AT_MIN_ISR, labels, led.atMinIsr() ? 1 : 0);
         if (index == 0) {
             var whole = image.topics().topic(topic);
             if (whole != null) {
-                into.add(Metrics.TOPIC_PARTITIONS, whole.partitions().size(), topic);
+                into.add(ReplicaCatalog.TOPIC_PARTITIONS, whole.partitions().size(), topic);
             }
         }
     }
@@ -167,25 +172,25 @@ final class ReplicaSource implements MetricSource {
             }
             Path path = directory.path();
             try {
-                into.add(Metrics.DIRECTORY_USABLE, broker.logs().usableBytes(path), path.toString());
-                into.add(Metrics.DIRECTORY_TOTAL, broker.logs().totalBytes(path), path.toString());
+                into.add(LogCatalog.DIRECTORY_USABLE, broker.logs().usableBytes(path), path.toString());
+                into.add(LogCatalog.DIRECTORY_TOTAL, broker.logs().totalBytes(path), path.toString());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        into.add(Metrics.OFFLINE_DIRECTORIES, offline);
+        into.add(LogCatalog.OFFLINE_DIRECTORIES, offline);
         into.add(
-                Metrics.CORDONED_DIRECTORIES,
+                LogCatalog.CORDONED_DIRECTORIES,
                 broker.logs().directories().stream()
                         .filter(directory -> broker.logs().isCordoned(directory.path()))
                         .count());
         var moves = broker.moves();
-        into.add(Metrics.MOVES, moves.underWay().size());
+        into.add(LogCatalog.MOVES, moves.underWay().size());
         into.add(
-                Metrics.MOVES_LAG,
+                LogCatalog.MOVES_LAG,
                 moves.underWay().stream().mapToLong(FutureLog::offsetLag).sum());
-        into.add(Metrics.MOVED_BYTES, moves.movedBytes());
-        into.add(Metrics.MOVES_COMPLETED, moves.completed());
-        into.add(Metrics.MOVES_FAILED, moves.failed());
+        into.add(LogCatalog.MOVED_BYTES, moves.movedBytes());
+        into.add(LogCatalog.MOVES_COMPLETED, moves.completed());
+        into.add(LogCatalog.MOVES_FAILED, moves.failed());
     }
 }

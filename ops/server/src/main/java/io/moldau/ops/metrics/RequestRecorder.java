@@ -175,14 +175,14 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
                 LongAdder count = denied[type.ordinal()][operation.ordinal()];
                 if (count.sum() > 0) {
                     into.add(
-                            Metrics.ACCESS_DENIED,
+                            SecurityCatalog.ACCESS_DENIED,
                             count,
                             type.name().toLowerCase(Locale.ROOT),
                             operation.name().toLowerCase(Locale.ROOT));
                 }
             }
         }
-        into.add(Metrics.AUDIT_LOST, auditLost);
+        into.add(SecurityCatalog.AUDIT_LOST, auditLost);
     }
 
     @Override
@@ -195,17 +195,17 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
             }
         }
         listeners.forEach((name, counters) -> {
-            into.add(Metrics.CONNECTIONS, counters.open, name);
-            into.add(Metrics.CONNECTIONS_OPENED, counters.opened, name);
-            into.add(Metrics.CONNECTIONS_CLOSED, counters.opened.sum() - counters.open.sum(), name);
-            into.add(Metrics.SESSIONS_ENDED, counters.dropped[Closed.SESSION_ENDED.ordinal()], name);
-            into.add(Metrics.READING_PAUSED, counters.paused, name);
-            into.add(Metrics.READING_PAUSES, counters.pauses, name);
+            into.add(RequestCatalog.CONNECTIONS, counters.open, name);
+            into.add(RequestCatalog.CONNECTIONS_OPENED, counters.opened, name);
+            into.add(RequestCatalog.CONNECTIONS_CLOSED, counters.opened.sum() - counters.open.sum(), name);
+            into.add(RequestCatalog.SESSIONS_ENDED, counters.dropped[Closed.SESSION_ENDED.ordinal()], name);
+            into.add(RequestCatalog.READING_PAUSED, counters.paused, name);
+            into.add(RequestCatalog.READING_PAUSES, counters.pauses, name);
             for (Closed cause : Closed.values()) {
                 LongAdder count = counters.dropped[cause.ordinal()];
                 if (count.sum() > 0) {
                     into.add(
-                            Metrics.CONNECTIONS_DROPPED,
+                            RequestCatalog.CONNECTIONS_DROPPED,
                             count,
                             name,
                             cause.name().toLowerCase(Locale.ROOT));
@@ -219,16 +219,16 @@ final class RequestRecorder implements RequestMetrics, MetricSource {
         for (int version = 0; version < counters.versions.length; version++) {
             long count = counters.versions[version].sum();
             if (count > 0) {
-                into.add(Metrics.REQUESTS, count, name, Integer.toString(version));
+                into.add(RequestCatalog.REQUESTS, count, name, Integer.toString(version));
             }
         }
         counters.errors.forEach((code, count) -> into.add(
-                Metrics.REQUEST_ERRORS, count, name, Errors.forCode(code).name()));
-        into.add(Metrics.REQUEST_BYTES, counters.requestBytes, name);
-        into.add(Metrics.RESPONSE_BYTES, counters.responseBytes, name);
-        into.add(Metrics.REQUEST_SECONDS, counters.total, name, "total");
-        into.add(Metrics.REQUEST_SECONDS, counters.handle, name, "handle");
-        into.add(Metrics.REQUEST_SECONDS, counters.wait, name, "wait");
-        into.add(Metrics.REQUEST_SECONDS, counters.send, name, "send");
+                RequestCatalog.REQUEST_ERRORS, count, name, Errors.forCode(code).name()));
+        into.add(RequestCatalog.REQUEST_BYTES, counters.requestBytes, name);
+        into.add(RequestCatalog.RESPONSE_BYTES, counters.responseBytes, name);
+        into.add(RequestCatalog.REQUEST_SECONDS, counters.total, name, "total");
+        into.add(RequestCatalog.REQUEST_SECONDS, counters.handle, name, "handle");
+        into.add(RequestCatalog.REQUEST_SECONDS, counters.wait, name, "wait");
+        into.add(RequestCatalog.REQUEST_SECONDS, counters.send, name, "send");
     }
 }

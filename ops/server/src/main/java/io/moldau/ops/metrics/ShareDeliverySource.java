@@ -18,30 +18,30 @@ final class ShareDeliverySource implements MetricSource {
     @Override
     public void collect(Samples into) {
         ShareCounters counters = sessions.partitions().counters();
-        into.add(Metrics.SHARE_SESSIONS, sessions.size());
-        into.add(Metrics.SHARE_SESSION_EVICTIONS, sessions.evictions());
-        into.add(Metrics.SHARE_PARTITIONS, sessions.partitions().size());
-        into.add(Metrics.SHARE_IN_FLIGHT, sessions.partitions().inFlight());
-        into.add(Metrics.SHARE_DELIVERED, counters.delivered());
-        into.add(Metrics.SHARE_ACKNOWLEDGED, counters.accepted(), "ACCEPT");
-        into.add(Metrics.SHARE_ACKNOWLEDGED, counters.released(), "RELEASE");
-        into.add(Metrics.SHARE_ACKNOWLEDGED, counters.rejected(), "REJECT");
-        into.add(Metrics.SHARE_ACKNOWLEDGED, counters.renewed(), "RENEW");
-        into.add(Metrics.SHARE_TIMED_OUT, counters.timedOut());
-        into.add(Metrics.SHARE_EXHAUSTED, counters.exhausted());
-        into.add(Metrics.SHARE_SESSION_PARTITIONS, sessions.fetchedPartitions());
-        into.add(Metrics.SHARE_LETTERS, counters.lettersWritten());
-        into.add(Metrics.SHARE_LETTERS_LOST, counters.lettersLost());
-        into.add(Metrics.LEFT_OFF, Math.max(0, sessions.partitions().size() - mostPartitions), "share_partitions");
+        into.add(ShareCatalog.SHARE_SESSIONS, sessions.size());
+        into.add(ShareCatalog.SHARE_SESSION_EVICTIONS, sessions.evictions());
+        into.add(ShareCatalog.SHARE_PARTITIONS, sessions.partitions().size());
+        into.add(ShareCatalog.SHARE_IN_FLIGHT, sessions.partitions().inFlight());
+        into.add(ShareCatalog.SHARE_DELIVERED, counters.delivered());
+        into.add(ShareCatalog.SHARE_ACKNOWLEDGED, counters.accepted(), "ACCEPT");
+        into.add(ShareCatalog.SHARE_ACKNOWLEDGED, counters.released(), "RELEASE");
+        into.add(ShareCatalog.SHARE_ACKNOWLEDGED, counters.rejected(), "REJECT");
+        into.add(ShareCatalog.SHARE_ACKNOWLEDGED, counters.renewed(), "RENEW");
+        into.add(ShareCatalog.SHARE_TIMED_OUT, counters.timedOut());
+        into.add(ShareCatalog.SHARE_EXHAUSTED, counters.exhausted());
+        into.add(ShareCatalog.SHARE_SESSION_PARTITIONS, sessions.fetchedPartitions());
+        into.add(ShareCatalog.SHARE_LETTERS, counters.lettersWritten());
+        into.add(ShareCatalog.SHARE_LETTERS_LOST, counters.lettersLost());
+        into.add(NodeCatalog.LEFT_OFF, Math.max(0, sessions.partitions().size() - mostPartitions), "share_partitions");
         for (var it : sessions.partitions().figures(mostPartitions)) {
             var labels = Samples.labels(
-                    Metrics.SHARE_PARTITION_IN_FLIGHT,
+                    ShareCatalog.SHARE_PARTITION_IN_FLIGHT,
                     it.groupId(),
                     it.partition().topic(),
                     Integer.toString(it.partition().partition()));
-            into.addLabelled(Metrics.SHARE_PARTITION_IN_FLIGHT, labels, it.inFlight());
-            into.addLabelled(Metrics.SHARE_PARTITION_RUNS, labels, it.runs());
-            into.addLabelled(Metrics.SHARE_PARTITION_TIMED_OUT, labels, it.timedOut());
+            into.addLabelled(ShareCatalog.SHARE_PARTITION_IN_FLIGHT, labels, it.inFlight());
+            into.addLabelled(ShareCatalog.SHARE_PARTITION_RUNS, labels, it.runs());
+            into.addLabelled(ShareCatalog.SHARE_PARTITION_TIMED_OUT, labels, it.timedOut());
         }
     }
 }

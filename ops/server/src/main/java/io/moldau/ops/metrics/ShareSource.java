@@ -18,8 +18,8 @@ final class ShareSource implements MetricSource {
         var counted = new CompletableFuture<Integer>();
         broker.shares().count(counted::complete);
         into.add(
-                Metrics.SHARE_STATES,
+                ShareCatalog.SHARE_STATES,
                 counted.completeOnTimeout(0, 2, TimeUnit.SECONDS).join());
-        into.add(Metrics.SHARE_STATE_QUESTIONS, broker.shareQuestions().getAsInt());
+        into.add(ShareCatalog.SHARE_STATE_QUESTIONS, broker.shareQuestions().getAsInt());
     }
 }

@@ -17,12 +17,12 @@ final class SpaceSource implements MetricSource {
         for (DirectorySpace space : node.spaces().get()) {
             String path = space.path().toString();
             DirectorySpace.State state = space.state();
-            into.add(Metrics.DIRECTORY_SPACE, state.level().ordinal(), path);
-            into.add(Metrics.DIRECTORY_RESERVE, state.reserveHeld() ? 1 : 0, path);
-            into.add(Metrics.DIRECTORY_RAN_OUT, space.timesFull(), path);
+            into.add(LogCatalog.DIRECTORY_SPACE, state.level().ordinal(), path);
+            into.add(LogCatalog.DIRECTORY_RESERVE, state.reserveHeld() ? 1 : 0, path);
+            into.add(LogCatalog.DIRECTORY_RAN_OUT, space.timesFull(), path);
             if (!space.holdsRecords() && state.usableBytes() >= 0) {
-                into.add(Metrics.DIRECTORY_USABLE, state.usableBytes(), path);
-                into.add(Metrics.DIRECTORY_TOTAL, state.totalBytes(), path);
+                into.add(LogCatalog.DIRECTORY_USABLE, state.usableBytes(), path);
+                into.add(LogCatalog.DIRECTORY_TOTAL, state.totalBytes(), path);
             }
         }
     }

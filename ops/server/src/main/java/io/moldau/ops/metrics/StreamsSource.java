@@ -11,7 +11,7 @@ record StreamsSource(GroupCoordinator groups) implements MetricSource {
         var counted = new CompletableFuture<Long>();
         groups.topologyDescriptionBytes(counted::complete);
         into.add(
-                Metrics.TOPOLOGY_DESCRIPTION_BYTES,
+                GroupCatalog.TOPOLOGY_DESCRIPTION_BYTES,
                 counted.completeOnTimeout(0L, 2, TimeUnit.SECONDS).join());
     }
 }

@@ -131,21 +131,21 @@ final class TrafficRecorder implements ReplicaMetrics, MetricSource {
         if (!unnamed.isEmpty()) {
             collect(OTHERS, others, into);
         }
-        into.add(Metrics.LEFT_OFF, unnamed.size(), "topics");
+        into.add(NodeCatalog.LEFT_OFF, unnamed.size(), "topics");
     }
 
     private static void collect(String name, OfTopic counters, Samples into) {
-        var labels = Samples.labels(Metrics.MESSAGES_IN, name);
-        into.addLabelled(Metrics.MESSAGES_IN, labels, counters.records.sum());
-        into.addLabelled(Metrics.BYTES_IN, labels, counters.bytesIn.sum());
-        into.addLabelled(Metrics.BYTES_OUT, labels, counters.bytesOut.sum());
+        var labels = Samples.labels(LogCatalog.MESSAGES_IN, name);
+        into.addLabelled(LogCatalog.MESSAGES_IN, labels, counters.records.sum());
+        into.addLabelled(LogCatalog.BYTES_IN, labels, counters.bytesIn.sum());
+        into.addLabelled(LogCatalog.BYTES_OUT, labels, counters.bytesOut.sum());
         long failedProduce = counters.failedProduce.sum();
         long failedFetch = counters.failedFetch.sum();
-        into.addLabelled(Metrics.PRODUCE_REQUESTS, labels, counters.appends.sum() + failedProduce);
-        into.addLabelled(Metrics.FETCH_REQUESTS, labels, counters.reads.sum() + failedFetch);
-        into.addLabelled(Metrics.FAILED_PRODUCE, labels, failedProduce);
-        into.addLabelled(Metrics.FAILED_FETCH, labels, failedFetch);
-        into.addLabelled(Metrics.REPLICATION_IN, labels, counters.replicationIn.sum());
-        into.addLabelled(Metrics.REPLICATION_OUT, labels, counters.replicationOut.sum());
+        into.addLabelled(LogCatalog.PRODUCE_REQUESTS, labels, counters.appends.sum() + failedProduce);
+        into.addLabelled(LogCatalog.FETCH_REQUESTS, labels, counters.reads.sum() + failedFetch);
+        into.addLabelled(LogCatalog.FAILED_PRODUCE, labels, failedProduce);
+        into.addLabelled(LogCatalog.FAILED_FETCH, labels, failedFetch);
+        into.addLabelled(LogCatalog.REPLICATION_IN, labels, counters.replicationIn.sum());
+        into.addLabelled(LogCatalog.REPLICATION_OUT, labels, counters.replicationOut.sum());
     }
 }

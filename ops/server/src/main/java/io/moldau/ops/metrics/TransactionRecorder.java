@@ -52,13 +52,13 @@ final class TransactionRecorder implements TransactionMetrics, MetricSource {
 
     @Override
     public void collect(Samples into) {
-        into.add(Metrics.PRODUCERS_INITIALIZED, initialized);
-        into.add(Metrics.TRANSACTIONS_ENDED, committed, "commit");
-        into.add(Metrics.TRANSACTIONS_ENDED, aborted, "abort");
-        into.add(Metrics.TRANSACTIONS_TIMED_OUT, timedOut);
-        into.add(Metrics.TRANSACTIONS_TAKEN_OVER, takenOver);
-        into.add(Metrics.TRANSACTIONAL_IDS_EXPIRED, expired);
-        into.add(Metrics.MARKERS_RETRIED, retried);
-        into.add(Metrics.TRANSACTION_COMPLETION_SECONDS, completions);
+        into.add(TransactionCatalog.PRODUCERS_INITIALIZED, initialized);
+        into.add(TransactionCatalog.TRANSACTIONS_ENDED, committed, "commit");
+        into.add(TransactionCatalog.TRANSACTIONS_ENDED, aborted, "abort");
+        into.add(TransactionCatalog.TRANSACTIONS_TIMED_OUT, timedOut);
+        into.add(TransactionCatalog.TRANSACTIONS_TAKEN_OVER, takenOver);
+        into.add(TransactionCatalog.TRANSACTIONAL_IDS_EXPIRED, expired);
+        into.add(TransactionCatalog.MARKERS_RETRIED, retried);
+        into.add(TransactionCatalog.TRANSACTION_COMPLETION_SECONDS, completions);
     }
 }

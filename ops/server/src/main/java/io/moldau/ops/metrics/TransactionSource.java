@@ -20,9 +20,9 @@ final class TransactionSource implements MetricSource {
         coordinator.census(counted::complete);
         var census = counted.completeOnTimeout(new TransactionCensus(0, 0, 0), 2, TimeUnit.SECONDS)
                 .join();
-        into.add(Metrics.TRANSACTIONAL_IDS, census.ids());
-        into.add(Metrics.TRANSACTIONS_OPEN, census.open());
-        into.add(Metrics.TRANSACTIONS_ENDING, census.ending());
-        into.add(Metrics.MARKERS_PENDING, coordinator.pendingMarkers());
+        into.add(TransactionCatalog.TRANSACTIONAL_IDS, census.ids());
+        into.add(TransactionCatalog.TRANSACTIONS_OPEN, census.open());
+        into.add(TransactionCatalog.TRANSACTIONS_ENDING, census.ending());
+        into.add(TransactionCatalog.MARKERS_PENDING, coordinator.pendingMarkers());
     }
 }

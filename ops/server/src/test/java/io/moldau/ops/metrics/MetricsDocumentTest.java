@@ -74,7 +74,7 @@ class MetricsDocumentTest {
             """);
         for (Metrics.Area area : Metrics.areas()) {
             chapter(text, area.title(), area.metrics());
-            if (area.metrics().contains(Metrics.CLIENT_INFO)) {
+            if (area.metrics().contains(RequestCatalog.CLIENT_INFO)) {
                 clients(text);
             }
         }

@@ -1,0 +1,54 @@
+package io.moldau.broker.config;
+
+import io.moldau.broker.config.NodeConfig.HostPort;
+import io.moldau.broker.config.NodeConfig.Voter;
+/// Reads the voters and bootstrap servers of the metadata quorum, and checks them against the node's role.
+import io.moldau.common.config.ConfigException;
+import io.moldau.common.config.ConfigValues;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+final class QuorumAddresses {
+
+    private QuorumAddresses() {}
+
+    static List<Voter> checkedVoters(ConfigValues values, int nodeId, boolean controller) {
+        List<Voter> parsed = new ArrayList<>();
+        List<String> texts = values.get(ClusterKeys.CONTROLLER_QUORUM_VOTERS);
+        for (String text : texts) {
+            parsed.add(Listeners.voter(text));
+        }
+        Set<Integer> ids = new HashSet<>();
+        for (Voter voter : parsed) {
+            if (!ids.add(voter.id())) {
+                throw new ConfigException("controller.quorum.voters names voter " + voter.id() + " twice.");
+            }
+        }
+        if (!parsed.isEmpty() && controller && !ids.contains(nodeId)) {
+            throw new ConfigException("process.roles has controller, but controller.quorum.voters="
+                    + String.join(",", texts) + " does not name node.id=" + nodeId + ". In a new cluster, add " + nodeId
+                    + "@host:port to it on all nodes. The voters of an existing cluster cannot change by this setting: give this node"
+                    + " process.roles=broker.");
+        }
+        if (!parsed.isEmpty() && !controller && ids.contains(nodeId)) {
+            throw new ConfigException("controller.quorum.voters=" + String.join(",", texts) + " names node.id=" + nodeId
+                    + ", but process.roles has no controller. Give this node another node.id, or the role.");
+        }
+        return List.copyOf(parsed);
+    }
+
+    static List<HostPort> checkedBootstrapServers(ConfigValues values, List<Voter> voters, boolean controller) {
+        List<HostPort> servers = new ArrayList<>();
+        for (String text : values.get(ClusterKeys.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS)) {
+            servers.add(Listeners.hostPort("controller.quorum.bootstrap.servers", text));
+        }
+        if (voters.isEmpty() && servers.isEmpty() && !controller) {
+            throw new ConfigException("process.roles has no controller, so this node must be told where the controllers"
+                    + " are. Set controller.quorum.bootstrap.servers to host:port of some of them, or"
+                    + " controller.quorum.voters to id@host:port of all.");
+        }
+        return List.copyOf(servers);
+    }
+}

@@ -1,0 +1,186 @@
+package io.moldau.ops.metrics;
+
+import static io.moldau.ops.metrics.MetricDefinition.counter;
+import static io.moldau.ops.metrics.MetricDefinition.gauge;
+
+import io.moldau.ops.metrics.Metrics.Area;
+
+/// The metrics of replicas and the cluster.
+final class ReplicaCatalog {
+
+    private static final String TOPIC = "topic";
+    private static final String PARTITION = "partition";
+
+    // ---- replicas
+
+    static final MetricDefinition PARTITION_COUNT =
+            gauge("kafka_server_replicamanager_partitioncount", "Replicas on this node in working order.");
+    static final MetricDefinition LEADER_COUNT =
+            gauge("kafka_server_replicamanager_leadercount", "Partitions this node leads.");
+    static final MetricDefinition UNDER_REPLICATED = gauge(
+            "kafka_server_replicamanager_underreplicatedpartitions",
+            "Partitions this node leads with fewer replicas in sync than they have.");
+    static final MetricDefinition UNDER_MIN_ISR = gauge(
+            "kafka_server_replicamanager_underminisrpartitioncount",
+            "Partitions this node leads with fewer replicas in sync than `min.insync.replicas`: acks=all fails.");
+    static final MetricDefinition AT_MIN_ISR = gauge(
+            "kafka_server_replicamanager_atminisrpartitioncount",
+            "Partitions this node leads with just `min.insync.replicas` in sync: none more may go.");
+    static final MetricDefinition OFFLINE_REPLICAS =
+            gauge("kafka_server_replicamanager_offlinereplicacount", "Replicas on this node whose disk failed.");
+    static final MetricDefinition PRODUCER_IDS = gauge(
+            "kafka_server_replicamanager_produceridcount",
+            "Idempotent and transactional producers that the logs of this node remember.");
+    static final MetricDefinition OPEN_TRANSACTIONS = gauge(
+            "moldau_log_open_transactions", "Transactions that are open in partitions of this node, each for itself.");
+    static final MetricDefinition REASSIGNING = gauge(
+            "kafka_server_replicamanager_reassigningpartitions", "Partitions this node leads that are being moved.");
+    static final MetricDefinition ISR_SHRINKS = counter(
+            "kafka_server_replicamanager_isrshrinks_total",
+            "How often a replica left the in-sync replicas of a partition this node leads.");
+    static final MetricDefinition ISR_EXPANDS = counter(
+            "kafka_server_replicamanager_isrexpands_total",
+            "How often a replica joined the in-sync replicas of a partition this node leads.");
+    static final MetricDefinition LEADER_CHANGES = counter(
+            "moldau_partition_leader_changes_total",
+            "How often a partition with a replica on this node got another leader, or none.");
+    static final MetricDefinition UNCLEAN_ELECTIONS = counter(
+            "kafka_controller_controllerstats_uncleanleaderelections_total",
+            "How often this node came to lead a partition though it was neither in sync nor known to have all that was "
+                    + "committed: records may be lost.");
+    static final MetricDefinition LEADER_THROTTLED = gauge(
+            "kafka_server_leaderreplication_byte_rate",
+            "Bytes a second that this node sends for throttled replicas (KIP-73).");
+    static final MetricDefinition FOLLOWER_THROTTLED = gauge(
+            "kafka_server_followerreplication_byte_rate",
+            "Bytes a second that this node fetches for throttled replicas.");
+    static final MetricDefinition THROTTLE_LIMIT = gauge(
+            "moldau_replication_throttle_limit_bytes",
+            "What `leader.` and `follower.replication.throttled.rate` allow, bytes a second; absent without a limit.",
+            "side");
+    static final MetricDefinition THROTTLE_WAITS = counter(
+            "moldau_replication_throttled_total",
+            "How often copying of a throttled replica had to wait, as its `leader` or as its `follower`.",
+            "side");
+    static final MetricDefinition TOPIC_PARTITIONS =
+            gauge("kafka_topic_partitions", "Partitions of a topic; told by the leader of its partition 0.", TOPIC);
+    static final MetricDefinition CURRENT_OFFSET = gauge(
+            "kafka_topic_partition_current_offset",
+            "The high watermark: the offset the next committed record gets. As all of `kafka_topic_partition_*`, told"
+                    + " by the leader.",
+            TOPIC,
+            PARTITION);
+    static final MetricDefinition OLDEST_OFFSET =
+            gauge("kafka_topic_partition_oldest_offset", "The first offset that can be read.", TOPIC, PARTITION);
+    static final MetricDefinition PARTITION_ISR =
+            gauge("kafka_topic_partition_in_sync_replica", "Replicas in sync.", TOPIC, PARTITION);
+    static final MetricDefinition PARTITION_REPLICAS =
+            gauge("kafka_topic_partition_replicas", "Replicas.", TOPIC, PARTITION);
+    static final MetricDefinition PARTITION_LEADER =
+            gauge("kafka_topic_partition_leader", "Node id of the leader.", TOPIC, PARTITION);
+
+    static final MetricDefinition PARTITION_PREFERRED =
+            gauge("kafka_topic_partition_leader_is_preferred", "1 if the preferred replica leads.", TOPIC, PARTITION);
+    static final MetricDefinition PARTITION_UNDER_REPLICATED = gauge(
+            "kafka_topic_partition_under_replicated_partition",
+            "1 if fewer replicas are in sync than there are.",
+            TOPIC,
+            PARTITION);
+    static final MetricDefinition PARTITION_UNDER_MIN_ISR = gauge(
+            "kafka_cluster_partition_underminisr",
+            "1 if fewer replicas are in sync than `min.insync.replicas`.",
+            TOPIC,
+            PARTITION);
+    static final MetricDefinition PARTITION_AT_MIN_ISR =
+            gauge("kafka_cluster_partition_atminisr", "1 if just `min.insync.replicas` are in sync.", TOPIC, PARTITION);
+
+    static final Area REPLICA_AREA = Area.of(
+            "Replicas",
+            PARTITION_COUNT,
+            LEADER_COUNT,
+            UNDER_REPLICATED,
+            UNDER_MIN_ISR,
+            AT_MIN_ISR,
+            OFFLINE_REPLICAS,
+            PRODUCER_IDS,
+            OPEN_TRANSACTIONS,
+            REASSIGNING,
+            ISR_SHRINKS,
+            ISR_EXPANDS,
+            LEADER_CHANGES,
+            UNCLEAN_ELECTIONS,
+            LEADER_THROTTLED,
+            FOLLOWER_THROTTLED,
+            THROTTLE_LIMIT,
+            THROTTLE_WAITS,
+            TOPIC_PARTITIONS,
+            CURRENT_OFFSET,
+            OLDEST_OFFSET,
+            PARTITION_ISR,
+            PARTITION_REPLICAS,
+            PARTITION_LEADER,
+            PARTITION_PREFERRED,
+            PARTITION_UNDER_REPLICATED,
+            PARTITION_UNDER_MIN_ISR,
+            PARTITION_AT_MIN_ISR);
+
+    // ---- the cluster
+
+    static final MetricDefinition BROKERS =
+            gauge("kafka_brokers", "Brokers that are registered and not fenced, as this node knows.");
+    static final MetricDefinition BROKER_INFO = gauge(
+            "kafka_broker_info",
+            "Always 1; a registered broker and the first address it tells clients. Every node tells all of them.",
+            "id",
+            "address");
+    static final MetricDefinition METADATA_LAG = gauge(
+            "moldau_metadata_lag",
+            "Entries of the metadata log that a controller had when it answered last, and this node has not yet.");
+    static final MetricDefinition METADATA_SILENCE = gauge(
+            "moldau_metadata_silence_seconds",
+            "Since when no controller has answered this node's fetch of metadata; with nothing new one answers within "
+                    + "ten seconds.");
+    static final MetricDefinition METADATA_OFFSET = gauge(
+            "kafka_server_brokermetadatametrics_last_applied_record_offset",
+            "Up to where this node knows the metadata log. A node that stays behind the others is cut off from it.");
+    static final MetricDefinition METADATA_TIMESTAMP = gauge(
+            "kafka_server_brokermetadatametrics_last_applied_record_timestamp",
+            "When the controller wrote the last of it, in milliseconds since 1970.");
+    static final MetricDefinition ACTIVE_CONTROLLER = gauge(
+            "kafka_controller_kafkacontroller_activecontrollercount",
+            "1 on the active controller, 0 on other controllers.");
+    static final MetricDefinition OFFLINE_PARTITIONS = gauge(
+            "kafka_controller_kafkacontroller_offlinepartitionscount",
+            "Partitions of the cluster without a leader. As the next ones told by every controller: take the maximum,"
+                    + " not the sum.");
+    static final MetricDefinition IMBALANCE = gauge(
+            "kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
+            "Partitions that another than their preferred replica leads.");
+    static final MetricDefinition GLOBAL_TOPICS =
+            gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics of the cluster.");
+    static final MetricDefinition GLOBAL_PARTITIONS =
+            gauge("kafka_controller_kafkacontroller_globalpartitioncount", "Partitions of the cluster.");
+    static final MetricDefinition ACTIVE_BROKERS =
+            gauge("kafka_controller_kafkacontroller_activebrokercount", "Brokers that are not fenced.");
+    static final MetricDefinition FENCED_BROKERS = gauge(
+            "kafka_controller_kafkacontroller_fencedbrokercount",
+            "Registered brokers that are fenced: down, or starting.");
+
+    static final Area CLUSTER_AREA = Area.of(
+            "The cluster",
+            BROKERS,
+            BROKER_INFO,
+            METADATA_LAG,
+            METADATA_SILENCE,
+            METADATA_OFFSET,
+            METADATA_TIMESTAMP,
+            ACTIVE_CONTROLLER,
+            OFFLINE_PARTITIONS,
+            IMBALANCE,
+            GLOBAL_TOPICS,
+            GLOBAL_PARTITIONS,
+            ACTIVE_BROKERS,
+            FENCED_BROKERS);
+
+    private ReplicaCatalog() {}
+}
