@@ -65,12 +65,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable ConnectionStalls stalls;
     private @Nullable Deadline loginWatch;
 
+    private ConnectionState state = ConnectionState.READING;
     private long lastActivityNanos;
     private boolean counted;
-    private boolean closed;
-    private boolean draining;
     private boolean inBurst;
-    private boolean paused;
     private boolean poolsChosen;
     private @Nullable MemoryWait memoryWait;
     private long responsesSent;
@@ -117,7 +115,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     boolean isClosed() {
-        return closed;
+        return state instanceof ConnectionState.Closed;
     }
 
     /// @return takes the action back
@@ -237,7 +235,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /// Ends the session if it rests on what is no more. On the event loop.
     void endSession(Predicate<Identity> over) {
         Identity identity = login.identity();
-        if (!closed && identity != null && over.test(identity)) {
+        if (!isClosed() && identity != null && over.test(identity)) {
             drop(Closed.SESSION_ENDED, "the credentials of " + identity.principal() + " were taken away");
         }
     }
@@ -248,7 +246,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     void drop(Closed cause, String reason) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         LOG.atLevel(levelOf(cause))
@@ -275,39 +273,45 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         LOG.atLevel(levelOf(cause))
                 .log("Refusing a frame listener={} peer={}: {}", listenerName, client.address(), reason);
         shared.metrics().connectionDropped(listenerName, cause);
-        draining = true;
-        pause();
+        beginDraining();
         frames.dropUnparsed();
         closeIfDrained();
     }
 
     /// Serves no further request, sends what is answered soon, and closes. On the event loop.
     void drain() {
-        if (closed || draining) {
+        if (!state.acceptsRequests()) {
             return;
         }
-        draining = true;
-        pause();
+        beginDraining();
         List<ServerRequest> open = new ArrayList<>();
         sequencer.forEach(open::add);
         open.forEach(ServerRequest::giveUpWaiting);
         closeIfDrained();
     }
 
+    private void beginDraining() {
+        pause();
+        if (state.acceptsRequests()) {
+            state = ConnectionState.DRAINING;
+        }
+    }
+
     private void closeIfDrained() {
-        if (draining && !closed && sequencer.open() == 0) {
+        if (state instanceof ConnectionState.Draining && sequencer.open() == 0) {
             flush();
             attached().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    /// Gives everything back. Answers that are still being made find `closed` set and are released on arrival.
+    /// Gives everything back. Answers that are still being made find the connection closed and are released on arrival.
     private void tearDown() {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
-        closed = true;
-        if (paused) {
+        boolean suspended = state.suspendsReading();
+        state = ConnectionState.CLOSED;
+        if (suspended) {
             shared.metrics().readingResumed(listenerName);
         }
         if (idleness != null) {
@@ -358,7 +362,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf buffer = (ByteBuf) message;
-        if (closed || draining) {
+        if (!state.acceptsRequests()) {
             buffer.release();
             return;
         }
@@ -375,7 +379,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         while (frames.fillFrom(buffer)) {
             parseUnlessPaused();
         }
-        if (closed || draining) {
+        if (!state.acceptsRequests()) {
             buffer.release();
         } else {
             frames.add(buffer);
@@ -398,14 +402,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void parseUnlessPaused() {
-        if (!paused) {
+        if (state instanceof ConnectionState.Reading) {
             parse();
         }
     }
 
     /// Serves the whole frames that have come. Stops early at a bound.
     private void parse() {
-        while (!closed && !draining) {
+        while (state.acceptsRequests()) {
             if (!poolsChosen) {
                 choosePools();
             }
@@ -511,18 +515,20 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void pause() {
-        if (!paused) {
-            paused = true;
+        if (state instanceof ConnectionState.Reading) {
+            state = ConnectionState.PAUSED;
             shared.metrics().readingPaused(listenerName);
             attached().channel().config().setAutoRead(false);
         }
     }
 
     private void resume() {
-        if (!paused || closed || draining || (memoryWait != null && memoryWait.isWaiting()) || mustPause()) {
+        if (!(state instanceof ConnectionState.Paused)
+                || (memoryWait != null && memoryWait.isWaiting())
+                || mustPause()) {
             return;
         }
-        paused = false;
+        state = ConnectionState.READING;
         shared.metrics().readingResumed(listenerName);
         boolean ownBurst = !inBurst;
         inBurst = true;
@@ -530,7 +536,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (ownBurst) {
             endBurst();
         }
-        if (!paused && !closed) {
+        if (state instanceof ConnectionState.Reading) {
             attached().channel().config().setAutoRead(true);
         }
     }
@@ -555,7 +561,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void endBurst() {
         inBurst = false;
-        if (!closed) {
+        if (!isClosed()) {
             flush();
         }
     }
@@ -564,7 +570,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /// An answer is there. On the event loop, in a read burst or later.
     void completed(ServerRequest request) {
-        if (closed) {
+        if (isClosed()) {
             ResponseEncoder.release(request.response(), request.apiVersion());
             request.dropResponse();
             return;
@@ -572,10 +578,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         request.answered(deadlines().nowNanos());
         request.markReady();
         ServerRequest next;
-        while (!closed && (next = sequencer.pollReady()) != null) {
+        while (!isClosed() && (next = sequencer.pollReady()) != null) {
             send(next);
         }
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         countWaitingResponse(request);
@@ -584,7 +590,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             flushPosted = true;
             executor().execute(() -> {
                 flushPosted = false;
-                if (!closed) {
+                if (!isClosed()) {
                     flush();
                     resume();
                     closeIfDrained();
@@ -685,7 +691,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                             deadlines().nowNanos() - answered,
                             bytes);
         }
-        if (login.isFailed() && !draining) {
+        if (login.isFailed() && state.acceptsRequests()) {
             refuse(Closed.LOGIN_FAILED, "the login failed");
         }
     }
@@ -695,7 +701,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         lastActivityNanos = deadlines().nowNanos();
-        if (closed || !responses().isPeerBehind()) {
+        if (isClosed() || !responses().isPeerBehind()) {
             return;
         }
         if (shared.memory().unsent.isExhausted() && !memory.isNodes()) {
