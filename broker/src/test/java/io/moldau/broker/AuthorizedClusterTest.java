@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,9 +106,7 @@ class AuthorizedClusterTest {
             producing.put("transactional.id", "alice-1");
             try (Admin admin = Admin.create(client(address, "node"));
                     var producer = new KafkaProducer<>(producing, new StringSerializer(), new StringSerializer())) {
-                while (admin.describeCluster().nodes().get().size() < size) {
-                    Thread.sleep(20);
-                }
+                Await.whileTrue(() -> admin.describeCluster().nodes().get().size() < size);
                 admin.createTopics(Set.of(
                                 new NewTopic("t", 3, (short) size).configs(Map.of("min.insync.replicas", "" + size))))
                         .all()
@@ -126,9 +125,7 @@ class AuthorizedClusterTest {
                 admin.createAcls(List.of(alice(ResourceType.TOPIC, "t", AclOperation.WRITE)))
                         .all()
                         .get();
-                while (!knowsAll(cluster)) {
-                    Thread.sleep(20);
-                }
+                Await.whileTrue(() -> !knowsAll(cluster));
                 producer.beginTransaction();
                 for (int partition = 0; partition < 3; partition++) {
                     producer.send(new ProducerRecord<>("t", partition, "k", "v"))

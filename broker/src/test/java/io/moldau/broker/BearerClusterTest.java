@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.sasl.TestTokens;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -131,9 +132,7 @@ class BearerClusterTest {
             Map<String, Object> client = Map.of("bootstrap.servers", cluster.address(1, "CLIENTS"), "acks", "all");
             try (Admin admin = Admin.create(client);
                     var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
-                while (admin.describeCluster().nodes().get().size() < 3) {
-                    TimeUnit.MILLISECONDS.sleep(20);
-                }
+                Await.whileTrue(() -> admin.describeCluster().nodes().get().size() < 3);
                 admin.createTopics(Set.of(new NewTopic("t", 3, (short) 3).configs(Map.of("min.insync.replicas", "3"))))
                         .all()
                         .get();

@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,9 +68,8 @@ class ClusterTest {
             // Every node, asked alone, says the same.
             for (int id = 1; id <= 3; id++) {
                 try (Admin admin = admin(cluster.address(id, "PLAINTEXT"))) {
-                    while (!ids(admin.describeCluster().nodes().get()).equals(Set.of(1, 2, 3))) {
-                        Thread.onSpinWait();
-                    }
+                    Await.whileTrue(
+                            () -> !ids(admin.describeCluster().nodes().get()).equals(Set.of(1, 2, 3)));
                     DescribeClusterResult described = admin.describeCluster();
                     assertThat(described.controller().get().id()).isBetween(1, 3);
                     assertThat(described.clusterId().get())
@@ -100,16 +100,14 @@ class ClusterTest {
                         .all()
                         .get();
                 last.deleteTopics(List.of("made-at-2")).all().get();
-                while (first.listTopics().names().get().contains("made-at-2")
+                Await.whileTrue(() -> first.listTopics().names().get().contains("made-at-2")
                         || !"12345"
                                 .equals(Objects.requireNonNull(last.describeConfigs(List.of(resource))
                                                 .all()
                                                 .get()
                                                 .get(resource))
                                         .get("retention.ms")
-                                        .value())) {
-                    Thread.onSpinWait();
-                }
+                                        .value()));
             }
         }
     }
@@ -130,20 +128,15 @@ class ClusterTest {
                         .all()
                         .get();
                 // Whoever is asked may hear of it a moment later.
-                while (described(admin, before).partitions().stream()
+                Await.whileTrue(() -> described(admin, before).partitions().stream()
                         .anyMatch(partition ->
-                                partition.leader() == null || partition.leader().id() == stopped)) {
-                    Thread.onSpinWait();
-                }
+                                partition.leader() == null || partition.leader().id() == stopped));
                 Set<Integer> others = new TreeSet<>(Set.of(1, 2, 3));
                 others.remove(stopped);
-                while (!ids(admin.describeCluster().nodes().get()).equals(others)) {
-                    Thread.onSpinWait();
-                }
+                Await.whileTrue(
+                        () -> !ids(admin.describeCluster().nodes().get()).equals(others));
                 cluster.start();
-                while (ids(admin.describeCluster().nodes().get()).size() < 3) {
-                    Thread.onSpinWait();
-                }
+                Await.whileTrue(() -> ids(admin.describeCluster().nodes().get()).size() < 3);
             }
             for (int id = 1; id <= 3; id++) {
                 assertThat(described(admin, "without-" + id).partitions()).hasSize(2);
@@ -193,9 +186,7 @@ class ClusterTest {
                             .map(io.moldau.broker.Node::clusterId)
                             .distinct())
                     .hasSize(1);
-            while (!ids(admin.describeCluster().nodes().get()).equals(Set.of(1, 2))) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> !ids(admin.describeCluster().nodes().get()).equals(Set.of(1, 2)));
             assertThat(admin.describeCluster().nodes().get())
                     .extracting(Node::rack)
                     .containsExactlyInAnyOrder("east", null);
@@ -216,9 +207,7 @@ class ClusterTest {
             admin.createTopics(List.of(new NewTopic("payments", 4, (short) 2)))
                     .all()
                     .get();
-            while (!admin.listTopics().names().get().equals(Set.of("orders", "payments"))) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> !admin.listTopics().names().get().equals(Set.of("orders", "payments")));
             assertThat(cluster.node(1).metadata().image().cluster().brokers())
                     .extracting(BrokerRegistration::fenced)
                     .containsOnly(false);
@@ -268,9 +257,7 @@ class ClusterTest {
                     .set(2, "controller.quorum.voters", "1@" + cluster.address(1, "CONTROLLER"))
                     .start()
                     .stop(2);
-            while (cluster.node(1).metadata().image().cluster().isUnfenced(2)) {
-                Thread.sleep(10);
-            }
+            Await.whileTrue(() -> cluster.node(1).metadata().image().cluster().isUnfenced(2));
             try (Admin admin = admin(cluster.bootstrapServers())) {
                 admin.createTopics(List.of(new NewTopic("meanwhile", 1, (short) 2)))
                         .all()

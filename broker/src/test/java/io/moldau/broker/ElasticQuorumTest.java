@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.testing.Await;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -46,13 +47,12 @@ class ElasticQuorumTest {
     }
 
     private static QuorumInfo await(Admin admin, Predicate<QuorumInfo> condition) throws Exception {
-        while (true) {
-            QuorumInfo info = admin.describeMetadataQuorum().quorumInfo().get();
-            if (condition.test(info)) {
-                return info;
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        var info = new AtomicReference<QuorumInfo>();
+        Await.whileTrue(() -> {
+            info.set(admin.describeMetadataQuorum().quorumInfo().get());
+            return !condition.test(info.get());
+        });
+        return Objects.requireNonNull(info.get());
     }
 
     private Uuid directoryId(int id) throws Exception {
@@ -63,17 +63,17 @@ class ElasticQuorumTest {
 
     /// Changes come one at a time: while another one ends, the answer is to try again.
     private static void add(Admin admin, int id, Uuid directoryId, RaftVoterEndpoint endpoint) throws Exception {
-        while (true) {
+        Await.whileTrue(() -> {
             try {
                 admin.addRaftVoter(id, directoryId, Set.of(endpoint)).all().get();
-                return;
+                return false;
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof TimeoutException)) {
                     throw e;
                 }
-                TimeUnit.MILLISECONDS.sleep(100);
+                return true;
             }
-        }
+        });
     }
 
     @Test
@@ -214,15 +214,15 @@ class ElasticQuorumTest {
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
                 Admin ofControllers = Admin.create(Map.of("bootstrap.controllers", controller))) {
             // The controller may register a moment after the broker.
-            while (true) {
+            Await.whileTrue(() -> {
                 try {
                     update(admin, feature, 0, UpgradeType.SAFE_DOWNGRADE);
-                    break;
+                    return false;
                 } catch (ExecutionException e) {
                     assertThat(e.getCause()).isInstanceOf(FeatureUpdateFailedException.class);
-                    TimeUnit.MILLISECONDS.sleep(20);
+                    return true;
                 }
-            }
+            });
             awaitLevel(admin, feature, 0);
             assertThatThrownBy(() -> update(admin, feature, 2, UpgradeType.UPGRADE))
                     .hasCauseInstanceOf(InvalidUpdateVersionException.class)
@@ -243,13 +243,10 @@ class ElasticQuorumTest {
 
     /// What a broker tells comes with the metadata.
     private static void awaitLevel(Admin admin, String feature, int level) throws Exception {
-        while (true) {
+        Await.whileTrue(() -> {
             var finalized = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
             var range = finalized.get(feature);
-            if ((range == null ? 0 : range.maxVersionLevel()) == level) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+            return (range == null ? 0 : range.maxVersionLevel()) != level;
+        });
     }
 }

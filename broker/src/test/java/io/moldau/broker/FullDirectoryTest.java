@@ -8,6 +8,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.FaultHandler;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,9 +67,7 @@ class FullDirectoryTest {
                 producer.send(new ProducerRecord<>("t", "before")).get();
 
                 storage.leave(500_000);
-                while (node.logDirs().spaces().getFirst().level() != SpaceLevel.FULL) {
-                    TimeUnit.MILLISECONDS.sleep(5);
-                }
+                Await.whileTrue(() -> node.logDirs().spaces().getFirst().level() != SpaceLevel.FULL);
                 assertThatThrownBy(() -> impatient
                                 .send(new ProducerRecord<>("t", "refused"))
                                 .get())
@@ -116,9 +115,8 @@ class FullDirectoryTest {
                 producer.send(new ProducerRecord<>("t", "before")).get();
 
                 storage.leave(500_000);
-                while (cluster.node(1).logDirs().spaces().getFirst().level() != SpaceLevel.FULL) {
-                    TimeUnit.MILLISECONDS.sleep(5);
-                }
+                Await.whileTrue(
+                        () -> cluster.node(1).logDirs().spaces().getFirst().level() != SpaceLevel.FULL);
                 long offset = producer.send(new ProducerRecord<>("t", "goes on"))
                         .get(10, TimeUnit.SECONDS)
                         .offset();

@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.testing.Await;
 import java.util.function.BooleanSupplier;
 
 /// Waits for what a node does on its own threads.
@@ -9,8 +10,6 @@ final class Polling {
 
     /// Asks until the condition holds. The test's time-out ends the wait if it never does.
     static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
+        Await.whileTrue(() -> !condition.getAsBoolean());
     }
 }

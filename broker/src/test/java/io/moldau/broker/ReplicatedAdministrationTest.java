@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -144,7 +145,7 @@ class ReplicatedAdministrationTest {
         // The first fetch passes, since nothing has before it.
         await(() -> logEnd(cluster.node(2)) > 0);
         // That nothing happens cannot be waited for; without a throttle this takes some milliseconds.
-        TimeUnit.MILLISECONDS.sleep(700);
+        Await.pass(Duration.ofMillis(700));
         assertThat(logEnd(cluster.node(2))).isLessThan(RECORDS);
         assertThat(registration().isr()).containsExactly(1);
         assertThat(admin.listPartitionReassignments().reassignments().get()).containsOnlyKeys(OF_CLIENT);

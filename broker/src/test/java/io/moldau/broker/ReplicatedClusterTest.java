@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,21 +117,16 @@ class ReplicatedClusterTest {
     }
 
     private static void awaitIsr(Admin admin) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         for (String topic : List.of("t", "__consumer_offsets")) {
-            while (Objects.requireNonNull(admin.describeTopics(List.of(topic))
-                            .allTopicNames()
-                            .get()
-                            .get(topic))
-                    .partitions()
-                    .stream()
-                    .anyMatch(partition ->
-                            partition.isr().size() < partition.replicas().size())) {
-                assertThat(System.nanoTime() - deadline)
-                        .as("waited for the ISR of " + topic)
-                        .isNegative();
-                TimeUnit.MILLISECONDS.sleep(20);
-            }
+            Await.whileTrue(
+                    () -> Objects.requireNonNull(admin.describeTopics(List.of(topic))
+                                    .allTopicNames()
+                                    .get()
+                                    .get(topic))
+                            .partitions()
+                            .stream()
+                            .anyMatch(partition -> partition.isr().size()
+                                    < partition.replicas().size()));
         }
     }
 

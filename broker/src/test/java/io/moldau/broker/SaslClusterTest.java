@@ -9,6 +9,7 @@ import io.moldau.broker.net.PeerLimits;
 import io.moldau.broker.peer.NodeApi;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,9 +87,7 @@ class SaslClusterTest {
                     "sasl.jaas.config",
                     SCRAM + NODE + ";"));
             try (Admin admin = Admin.create(client)) {
-                while (admin.describeCluster().nodes().get().size() < 3) {
-                    TimeUnit.MILLISECONDS.sleep(20);
-                }
+                Await.whileTrue(() -> admin.describeCluster().nodes().get().size() < 3);
                 admin.createTopics(Set.of(new NewTopic("t", 3, (short) 3).configs(Map.of("min.insync.replicas", "3"))))
                         .all()
                         .get();

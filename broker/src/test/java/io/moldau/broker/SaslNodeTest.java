@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.sasl.TestTokens;
+import io.moldau.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,18 +110,14 @@ class SaslNodeTest {
 
     /// The node hears of changes of the metadata some moments after the controller has made them.
     private static void eventually(Check check) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (true) {
+        Await.until("the check to pass", () -> {
             try {
                 check.run();
-                return;
-            } catch (Exception | AssertionError e) {
-                if (System.nanoTime() > end) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(20);
+                return true;
+            } catch (AssertionError notYet) {
+                throw new IllegalStateException(notYet);
             }
-        }
+        });
     }
 
     private static void entersAs(Map<String, Object> settings) throws Exception {

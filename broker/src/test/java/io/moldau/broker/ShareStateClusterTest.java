@@ -7,6 +7,7 @@ import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -109,9 +110,8 @@ class ShareStateClusterTest {
         for (int partition = 0; partition < STATE_PARTITIONS; partition++) {
             starts.put(new TopicPartition(ShareStateTopic.NAME, partition), OffsetSpec.earliest());
         }
-        while (admin.listOffsets(starts).all().get().values().stream().noneMatch(it -> it.offset() > 0)) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Await.whileTrue(
+                () -> admin.listOffsets(starts).all().get().values().stream().noneMatch(it -> it.offset() > 0));
     }
 
     private static ShareGroupState state(TestCluster cluster, int node) {

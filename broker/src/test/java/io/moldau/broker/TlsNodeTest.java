@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.tls.TestAuthority;
+import io.moldau.testing.Await;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -230,21 +231,13 @@ class TlsNodeTest {
     }
 
     private static void awaitSetting(Admin admin, ConfigResource broker, String location) throws Exception {
-        long began = System.nanoTime();
-        while (!location.equals(Objects.requireNonNull(
+        Await.whileTrue(() -> !location.equals(Objects.requireNonNull(
                         admin.describeConfigs(List.of(broker)).all().get().get(broker))
                 .get("listener.name.ssl.ssl.keystore.location")
-                .value())) {
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
-            Thread.sleep(20);
-        }
+                .value()));
     }
 
     private static void awaitShown(TestNode node, TestAuthority.Identity identity) throws Exception {
-        long began = System.nanoTime();
-        while (!shown(node).equals(identity.chain().getFirst())) {
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
-            Thread.sleep(100);
-        }
+        Await.whileTrue(() -> !shown(node).equals(identity.chain().getFirst()));
     }
 }

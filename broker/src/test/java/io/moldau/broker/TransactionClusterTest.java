@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -62,9 +62,9 @@ class TransactionClusterTest {
                 running.add(threads.submit(producer(cluster.bootstrapServers(), i, over)));
             }
             for (int stopped = 1; stopped <= 3; stopped++) {
-                TimeUnit.SECONDS.sleep(2);
+                Await.pass(Duration.ofSeconds(2));
                 cluster.stop(stopped);
-                TimeUnit.SECONDS.sleep(2);
+                Await.pass(Duration.ofSeconds(2));
                 cluster.start();
                 awaitIsr(admin);
             }
@@ -174,11 +174,7 @@ class TransactionClusterTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        while (!condition.call()) {
-            assertThat(System.nanoTime() - deadline).as("waited for " + what).isNegative();
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+        Await.whileTrue(() -> !condition.call());
     }
 
     /// @return the numbers that are there: each once in every partition

@@ -17,6 +17,7 @@ import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.CreateDelegationTokenRequestData;
 import io.moldau.wire.message.CreateDelegationTokenResponseData;
@@ -35,6 +36,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HexFormat;
@@ -282,7 +284,7 @@ class HostileInputTest {
                 client.send(Requests.request(
                         ApiKey.FIND_COORDINATOR, (short) 1, 1, new FindCoordinatorRequestData().setKey("twice")));
                 assertThat(client.receive()).isNotNull();
-                TimeUnit.MILLISECONDS.sleep(5);
+                Await.pass(Duration.ofMillis(5));
                 client.send(Requests.request(ApiKey.JOIN_GROUP, version, 1, join));
                 Requests.read(joined, ApiKey.JOIN_GROUP, version, client.receive());
             } while (Errors.forCode(joined.errorCode()).retriable());
@@ -306,11 +308,7 @@ class HostileInputTest {
             Requests.read(created, ApiKey.CREATE_DELEGATION_TOKEN, version, client.receive());
             assertThat(created.errorCode()).isZero();
             // The broker hears of it some moments after the controller has made it.
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RawClient.ANSWER_MS);
-            while (!tokens(client, version).contains(created.tokenId())) {
-                assertThat(System.nanoTime()).isLessThan(end);
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            Await.whileTrue(() -> !tokens(client, version).contains(created.tokenId()));
         }
     }
 

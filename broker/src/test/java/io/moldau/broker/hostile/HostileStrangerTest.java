@@ -7,6 +7,7 @@ import io.moldau.common.Errors;
 import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.testing.Await;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.CreateAclsRequestData;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,11 +82,7 @@ class HostileStrangerTest {
         assertThat(State.now()).as("what a change looks like").isNotEqualTo(before);
         setQuotas();
         // The broker hears of them some moments after the controller has answered.
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RawClient.ANSWER_MS);
-        while (node.image().quotas().equals(ClientQuotasImage.EMPTY)) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        Await.whileTrue(() -> node.image().quotas().equals(ClientQuotasImage.EMPTY));
     }
 
     private static AclCreation allowed(byte operation) {

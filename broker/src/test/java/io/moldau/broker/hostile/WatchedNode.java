@@ -7,6 +7,7 @@ import io.moldau.broker.net.NetworkState;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -17,9 +18,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /// A whole node whose log is read while it runs: what fails inside fails the test that caused it.
@@ -133,16 +134,16 @@ final class WatchedNode implements AutoCloseable {
 
     /// The node lets go of a connection some moments after its client has.
     void assertNothingIsLeft(String after) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        NetworkState state;
-        do {
-            state = node.node().view().network().get();
-            if (state.requestBytes() == 0 && state.unsentBytes() == 0) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        } while (System.nanoTime() < end);
-        throw new AssertionError(state + " after " + after);
+        var network = node.node().view().network();
+        Await.until(
+                "the node to release its buffers after " + after,
+                Duration.ofSeconds(10),
+                Duration.ofMillis(5),
+                () -> {
+                    NetworkState state = network.get();
+                    return state.requestBytes() == 0 && state.unsentBytes() == 0;
+                },
+                () -> String.valueOf(network.get()));
     }
 
     @Override

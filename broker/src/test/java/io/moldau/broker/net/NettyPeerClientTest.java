@@ -11,6 +11,7 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -228,11 +229,7 @@ class NettyPeerClientTest {
         fetched.close();
         fetched.close();
         // The event loop gives its own share back after it has handed the answer over.
-        long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (memory.refCnt() > 0 && System.nanoTime() - giveUp < 0) {
-            Thread.onSpinWait();
-        }
-        assertThat(memory.refCnt()).isZero();
+        Await.whileTrue(() -> memory.refCnt() > 0);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.common.time.SystemTime;
 import io.moldau.log.storage.OpenFiles;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -166,9 +167,7 @@ class NettyServerTest {
             }
             heartbeat(first, 3);
         }
-        while (open.get() > 0) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> open.get() > 0);
         try (Socket again = connect(address)) {
             heartbeat(again, 4);
         }
@@ -193,9 +192,7 @@ class NettyServerTest {
                     throw new java.io.UncheckedIOException(e);
                 }
             });
-            while (pauses.get() == 0) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> pauses.get() == 0);
             try (Socket other = connect(address)) {
                 for (int i = 0; i < 500; i++) { // time enough to serve all, were it not held back
                     heartbeat(other, i);
@@ -214,9 +211,7 @@ class NettyServerTest {
             }
             asking.join();
             assertThat(served.get()).isEqualTo(requests);
-            while (server.unsentBytes() > 0) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> server.unsentBytes() > 0);
         }
     }
 
@@ -228,9 +223,7 @@ class NettyServerTest {
             server.close();
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
-        while (server.connectionCount() > 0) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> server.connectionCount() > 0);
         assertThatThrownBy(() -> connect(address)).isInstanceOf(IOException.class);
     }
 }

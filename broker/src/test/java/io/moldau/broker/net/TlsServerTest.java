@@ -14,6 +14,7 @@ import io.moldau.broker.tls.StoreReader;
 import io.moldau.broker.tls.TestAuthority;
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -330,9 +331,7 @@ class TlsServerTest {
             // What is encrypted and not taken is bounded, whatever the answer's size.
             assertThat(server.unsentBytes()).isLessThan(2_000_000);
             socket.close();
-            while (held.get() > 0) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> held.get() > 0);
         }
     }
 

@@ -9,6 +9,7 @@ import io.moldau.broker.sasl.SaslExchange.Refusal;
 import io.moldau.broker.sasl.SaslExchange.Step;
 import io.moldau.broker.sasl.SaslExchange.Success;
 import io.moldau.broker.sasl.SaslExchange.Work;
+import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -208,9 +209,7 @@ class BearerTest {
         Thread.ofPlatform().start(first);
         fetching.acquire();
         Thread waiting = Thread.ofPlatform().start(second);
-        while (waiting.isAlive() && waiting.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(1);
-        }
+        Await.whileTrue(() -> waiting.isAlive() && waiting.getState() != Thread.State.TIMED_WAITING);
         respond.release();
 
         assertThat(List.of(first.get(), second.get())).containsOnly("User:alice");

@@ -3,6 +3,7 @@ package io.moldau.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.Capability;
+import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,11 +92,7 @@ class ImageIT {
     void theEngineSeesThatItIsWell() throws Exception {
         assertThat(NODE.succeeds("probe", "/live")).isEmpty();
         assertThat(NODE.execInContainer("probe", "/nothing").getExitCode()).isEqualTo(1);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!"healthy".equals(NODE.state().getHealth().getStatus())) {
-            assertThat(System.nanoTime()).as("%s", NODE.state().getHealth()).isLessThan(deadline);
-            TimeUnit.MILLISECONDS.sleep(200);
-        }
+        Await.whileTrue(() -> !"healthy".equals(NODE.state().getHealth().getStatus()));
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.moldau.docker;
 
+import io.moldau.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -60,10 +60,8 @@ final class NumberedRecords implements AutoCloseable {
                         failure.compareAndSet(null, failed);
                     }
                 });
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+                Await.pass(Duration.ofMillis(PAUSE_MS));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
         }
@@ -72,18 +70,17 @@ final class NumberedRecords implements AutoCloseable {
     /// Waits until every partition has acknowledged a number that is sent after this call.
     void awaitOneMore(Duration atMost) throws InterruptedException {
         long from = next.get();
-        long deadline = System.nanoTime() + atMost.toNanos();
-        while (acknowledged.stream()
-                        .filter(number -> number >= from)
-                        .mapToLong(number -> number % partitions)
-                        .distinct()
-                        .count()
-                < partitions) {
-            Exception failed = failure.get();
-            if (failed != null || System.nanoTime() > deadline) {
-                throw new AssertionError("not every partition has acknowledged a record within " + atMost, failed);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
+        boolean acknowledgedAll = Await.within(
+                atMost,
+                () -> failure.get() != null
+                        || acknowledged.stream()
+                                        .filter(number -> number >= from)
+                                        .mapToLong(number -> number % partitions)
+                                        .distinct()
+                                        .count()
+                                >= partitions);
+        if (!acknowledgedAll || failure.get() != null) {
+            throw new AssertionError("not every partition has acknowledged a record within " + atMost, failure.get());
         }
     }
 

@@ -13,6 +13,7 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.storage.HeldStorage;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
@@ -128,9 +129,8 @@ class LogRecoveryTest {
         var sound = new CountDownLatch(2);
         dirs.recovery().onSound(sound::countDown);
         held.awaitHeld();
-        while (dirs.recovery().progress().logsLeft() > 1) {
-            Thread.onSpinWait();
-        }
+        var recovery = dirs.recovery();
+        Await.whileTrue(() -> recovery.progress().logsLeft() > 1);
         assertThat(dirs.recovery().pending()).containsExactly(partition("slow").topicPartition());
         assertThat(dirs.recovery().progress().bytesLeft()).isPositive();
         append(dirs, "quick", 1);
@@ -160,9 +160,7 @@ class LogRecoveryTest {
         var stopped = open(held.storage(), 1);
         held.awaitHeld();
         var stopping = Thread.ofPlatform().start(stopped::close);
-        while (!stopped.recovery().isStopped()) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> !stopped.recovery().isStopped());
         held.letGo();
         stopping.join();
         assertThat(recovered.stream().map(TopicPartition::topic)).containsExactly("first", "second");

@@ -1,7 +1,6 @@
 package io.moldau.testing;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +17,32 @@ public final class Await {
     /// Waits up to a minute for something that is cheap to check.
     public static void until(String what, Condition condition) {
         until(what, DEFAULT_LIMIT, condition);
+    }
+
+    /// Waits up to a minute for the condition to become false. An exception of the condition fails the test at once.
+    public static void whileTrue(Condition condition) {
+        if (!within(DEFAULT_LIMIT, () -> !condition.holds())) {
+            throw new AssertionError("The condition still holds after " + DEFAULT_LIMIT.toSeconds() + " s.");
+        }
+    }
+
+    /// Whether the condition became true in time. An exception of the condition fails the test at once.
+    public static boolean within(Duration atMost, Condition condition) {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        try {
+            // Most of these waits end within milliseconds; those that do not must not keep a core busy.
+            for (long pause = 1; !condition.holds(); pause = Math.min(2 * pause, SHORT_PAUSE.toMillis())) {
+                if (System.nanoTime() - deadline > 0) {
+                    return false;
+                }
+                Thread.sleep(pause);
+            }
+            return true;
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } catch (Exception e) {
+            throw new AssertionError("The awaited condition failed.", e);
+        }
     }
 
     public static void until(String what, Duration atMost, Condition condition) {
@@ -41,8 +66,7 @@ public final class Await {
                 }
                 last = null;
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(e);
+                throw interrupted(e);
             } catch (Exception e) {
                 last = e;
             }
@@ -50,7 +74,7 @@ public final class Await {
                 throw new AssertionError(
                         "Waited " + atMost.toSeconds() + " s in vain for " + what + ".\n" + details.get(), last);
             }
-            LockSupport.parkNanos(pause.toNanos());
+            pass(pause);
         }
     }
 
@@ -62,9 +86,16 @@ public final class Await {
 
     /// Lets time pass, where time itself is the fault: how long a node hangs or a link is cut.
     public static void pass(Duration time) {
-        long deadline = System.nanoTime() + time.toNanos();
-        for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
         }
+    }
+
+    /// JUnit's timeout interrupts the test's thread.
+    private static IllegalStateException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new IllegalStateException("Interrupted while waiting.", cause);
     }
 }

@@ -18,6 +18,7 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RegisterBrokerRecord;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -314,9 +315,7 @@ class DataApisTest {
     void tooFewInSyncReplicasAfterTheAppend() {
         node.change("t", 0, registered(List.of(1, 2), List.of(1, 2), 1, 5));
         int id = client.send(ApiKey.PRODUCE, 9, produce(-1, 0, HeapRecords.of(batch(1, 2))));
-        while (node.partition("t", 0).logEndOffset() < 2) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).logEndOffset() < 2);
         node.change("t", 0, registered(List.of(1, 2), List.of(1), 1, 5, 6), new TopicSettings(LogConfig.DEFAULTS, 2));
         ProduceResponseData response = client.receive(ApiKey.PRODUCE, 9, id, ProduceResponseData.class);
         assertThat(Errors.forCode(response.responses()
@@ -361,9 +360,7 @@ class DataApisTest {
         assertThat(node.partition("t", 0).highWatermark()).isZero();
 
         int id = client.send(ApiKey.PRODUCE, 9, produce(-1, 0, HeapRecords.of(batch(1, 2))));
-        while (node.partition("t", 0).logEndOffset() < 4) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).logEndOffset() < 4);
         try (var other = new RawClient(node.address())) {
             // Served while the first waits, on its own connection.
             assertThat(other.call(
@@ -445,9 +442,7 @@ class DataApisTest {
     void whoWaitsForAcksIsToldWhenTheLeadershipEnds() {
         node.change("t", 0, registered(List.of(1, 2), List.of(1, 2), 1, 5));
         int id = client.send(ApiKey.PRODUCE, 9, produce(-1, 0, HeapRecords.of(batch(1, 2))));
-        while (node.partition("t", 0).logEndOffset() < 2) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).logEndOffset() < 2);
         node.change("t", 0, registered(List.of(1, 2), List.of(2), 2, 6));
         ProduceResponseData response = client.receive(ApiKey.PRODUCE, 9, id, ProduceResponseData.class);
         assertThat(Errors.forCode(response.responses()
@@ -643,9 +638,7 @@ class DataApisTest {
         assertThat(node.partition("t", 0).logStartOffset()).isEqualTo(3);
 
         int id = client.send(ApiKey.DELETE_RECORDS, 2, deletion("t", 7));
-        while (node.partition("t", 0).logStartOffset() < 7) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).logStartOffset() < 7);
         fetchAs(2, 10, 5);
         fetchAs(2, 10, 8);
         var done = only(client.receive(ApiKey.DELETE_RECORDS, 2, id, DeleteRecordsResponseData.class));
@@ -653,9 +646,7 @@ class DataApisTest {
         assertThat(done.lowWatermark()).isEqualTo(7);
 
         int lost = client.send(ApiKey.DELETE_RECORDS, 2, deletion("t", 9));
-        while (node.partition("t", 0).logStartOffset() < 9) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).logStartOffset() < 9);
         node.change("t", 0, registered(List.of(1, 2), List.of(2), 2, 6));
         var told = only(client.receive(ApiKey.DELETE_RECORDS, 2, lost, DeleteRecordsResponseData.class));
         assertThat(Errors.forCode(told.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

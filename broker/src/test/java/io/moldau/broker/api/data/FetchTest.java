@@ -8,6 +8,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.DeleteRecordsRequestData;
 import io.moldau.wire.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -308,9 +309,7 @@ class FetchTest {
     /// Until somebody waits for the partition, as far as that can be seen from outside: its tail is asked for.
     private void awaitWatched(int partition) throws InterruptedException {
         var p = node.partition("t", partition);
-        while (!p.isWatched()) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> !p.isWatched());
     }
 
     @Test
@@ -355,9 +354,7 @@ class FetchTest {
             other.send(ApiKey.FETCH, 11, fetch(0, -1, from(0, 0)).setMaxWaitMs(Integer.MAX_VALUE));
             awaitWatched(0);
         }
-        while (node.partition("t", 0).isWatched()) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.partition("t", 0).isWatched());
     }
 
     // --- sessions ---

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.log.LogSlice;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -85,7 +85,7 @@ class ReplicatedClientsTest {
                                 }
                             });
                     if (i % 20 == 0) {
-                        TimeUnit.MILLISECONDS.sleep(1);
+                        Await.pass(Duration.ofMillis(1));
                     }
                     if (i == count / 3) {
                         cluster.kill(1);
@@ -216,10 +216,6 @@ class ReplicatedClientsTest {
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - deadline).as("waited for a minute").isNegative();
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        Await.whileTrue(() -> !condition.getAsBoolean());
     }
 }

@@ -17,6 +17,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.PartitionChangeRecord;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
@@ -300,9 +301,7 @@ class ShareFetchTest {
         node.shareState.fail(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(error(request("a", -1))).isEqualTo(Errors.NONE);
         node.shareState.fail(Errors.NONE);
-        while (node.shareState.deliveryCount("g", topicId, 1) == 0) {
-            Thread.sleep(10);
-        }
+        Await.whileTrue(() -> node.shareState.deliveryCount("g", topicId, 1) == 0);
         changeLeader();
         assertThat(fetch("b", 0)).containsExactly("0-1 x2");
     }
@@ -327,9 +326,7 @@ class ShareFetchTest {
         changeLeader();
         produce(1);
         assertThat(fetch("a", 2)).containsExactly("2-2 x1");
-        while (node.shareState.startOffset("g", topicId) < 2) {
-            Thread.sleep(10);
-        }
+        Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 2);
         assertThat(node.letters.kept()).containsExactly(new DeadRecords(0, 1, 2, false));
 
         produce(1);
@@ -450,9 +447,7 @@ class ShareFetchTest {
         // By now the state is being loaded; a fetch that waits sees the end of that.
         int waiting = client.send(ApiKey.SHARE_FETCH, 2, request("a", 1));
         assertThat(node.partition("t", 0).highWatermark()).isEqualTo(4);
-        while (node.shareState.startOffset("g", topicId) < 0) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 0);
         produce(1);
         assertThat(acquired(only(client.receive(ApiKey.SHARE_FETCH, 2, waiting, ShareFetchResponseData.class))))
                 .containsExactly("4-4 x1");
@@ -504,9 +499,8 @@ class ShareFetchTest {
         assertThat(acknowledge("a", 2, 2, 2, 1)).isEqualTo(Errors.NONE);
         assertThat(fetch("a", 3)).containsExactly("0-0 x2");
         produce(1);
-        while (node.shareState.startOffset("g", topicId) < 3) {
-            Thread.onSpinWait(); // until its last lock has run out
-        }
+        // until its last lock has run out
+        Await.whileTrue(() -> node.shareState.startOffset("g", topicId) < 3);
         assertThat(node.letters.kept())
                 .containsExactly(new DeadRecords(1, 1, 1, true), new DeadRecords(0, 0, 2, false));
         assertThat(fetch("a", 4)).containsExactly("3-3 x1");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.TestNode;
+import io.moldau.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -282,12 +283,10 @@ class GroupClientsTest {
                     .all()
                     .get(30, TimeUnit.SECONDS);
             admin.deleteTopics(List.of(TOPIC)).all().get(30, TimeUnit.SECONDS);
-            while (!admin.listConsumerGroupOffsets(GROUP)
+            Await.whileTrue(() -> !admin.listConsumerGroupOffsets(GROUP)
                     .partitionsToOffsetAndMetadata()
                     .get(30, TimeUnit.SECONDS)
-                    .isEmpty()) {
-                Thread.onSpinWait();
-            }
+                    .isEmpty());
         }
     }
 

@@ -15,10 +15,12 @@ import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.record.MetadataBatch;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -90,15 +92,10 @@ class FullMetadataDiskTest {
     }
 
     private void awaitMark(long index) throws Exception {
-        long deadline = TIME.nanoseconds() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (true) {
+        Await.whileTrue(() -> {
             CommitMark.Mark mark = directory.commitMark().read();
-            if (mark != null && mark.index() >= index) {
-                return;
-            }
-            assertThat(TIME.nanoseconds()).as("the mark is at %s", mark).isLessThan(deadline);
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+            return mark == null || mark.index() < index;
+        });
     }
 
     @Test
@@ -109,7 +106,7 @@ class FullMetadataDiskTest {
         Files.createSymbolicLink(next, FULL);
         long second = write();
         // Upkeep comes by every second, and tells nobody.
-        TimeUnit.MILLISECONDS.sleep(2_500);
+        Await.pass(Duration.ofMillis(2_500));
         assertThat(faults.faults()).isEmpty();
         assertThat(directory.commitMark().read())
                 .isNotNull()

@@ -24,6 +24,7 @@ import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -340,9 +341,7 @@ final class OperatedQuorum implements AutoCloseable {
 
     /// Until it is acknowledged.
     void write(String key) throws InterruptedException {
-        while (!tryWrite(awaitLeader(), key, PATIENCE)) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> !tryWrite(awaitLeader(), key, PATIENCE));
     }
 
     /// @return whether it was acknowledged in time
@@ -383,14 +382,7 @@ final class OperatedQuorum implements AutoCloseable {
     }
 
     static boolean within(Duration time, BooleanSupplier condition) throws InterruptedException {
-        long deadline = TIME.nanoseconds() + time.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (TIME.nanoseconds() - deadline > 0) {
-                return false;
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
-        return true;
+        return Await.within(time, condition::getAsBoolean);
     }
 
     @Override

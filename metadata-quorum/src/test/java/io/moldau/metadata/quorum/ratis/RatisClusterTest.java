@@ -22,6 +22,7 @@ import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -164,11 +165,7 @@ class RatisClusterTest {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = TIME.nanoseconds() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (!condition.getAsBoolean()) {
-            assertThat(TIME.nanoseconds()).as(what).isLessThan(deadline);
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        Await.whileTrue(() -> !condition.getAsBoolean());
     }
 
     private Member leader() throws InterruptedException {
@@ -218,9 +215,7 @@ class RatisClusterTest {
     }
 
     private void write(String key, String value) throws Exception {
-        while (!write(leader(), key, value)) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> !write(leader(), key, value));
     }
 
     private void awaitEqual() throws Exception {

@@ -22,6 +22,7 @@ import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileVisitResult;
@@ -271,11 +272,7 @@ class RatisQuorumTest {
     }
 
     private static void awaitPurged(Member member) throws Exception {
-        long deadline = TIME.nanoseconds() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (member.quorum.readLog(1, 1000) != null) {
-            assertThat(TIME.nanoseconds()).as("the log is purged in time").isLessThan(deadline);
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> member.quorum.readLog(1, 1000) != null);
     }
 
     @Test
@@ -421,9 +418,7 @@ class RatisQuorumTest {
         Map<Path, Integer> copies = new HashMap<>();
         for (int i = 0; i < 4; i++) {
             int wanted = acknowledged.get() + 20;
-            while (acknowledged.get() < wanted && faults.faults().isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Await.whileTrue(() -> acknowledged.get() < wanted && faults.faults().isEmpty());
             Path copy = root.resolve("copy-" + i);
             int safe = acknowledged.get();
             copy(live, copy);
@@ -702,9 +697,7 @@ class RatisQuorumTest {
         int watches = network.sent(RaftMessage.WATCH);
         network.breakConnections(leader.nodeId);
         // They look at it, find it, and watch again.
-        while (network.sent(RaftMessage.WATCH) < watches + 4) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> network.sent(RaftMessage.WATCH) < watches + 4);
         assertThat(network.sent(RaftMessage.LEADER_GONE)).isZero();
         leader.append(epoch, config("still", "here"));
     }
@@ -718,20 +711,15 @@ class RatisQuorumTest {
         awaitWatched(2);
         Member mistaken = members.stream().filter(m -> m != leader).findFirst().orElseThrow();
         network.refuse(mistaken.nodeId, leader.nodeId);
-        while (network.sent(RaftMessage.LEADER_GONE) < 3) {
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(() -> network.sent(RaftMessage.LEADER_GONE) < 3);
         leader.append(epoch, config("still", "here"));
         assertThat(leader.quorum.state().epoch()).isEqualTo(epoch);
     }
 
     /// Each follower greets once, then holds a request open.
     private void awaitWatched(int followers) {
-        long deadline = TIME.nanoseconds() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (network.open(RaftMessage.WATCH) < followers || network.sent(RaftMessage.WATCH) < 2 * followers) {
-            assertThat(TIME.nanoseconds()).as("the leader is watched in time").isLessThan(deadline);
-            Thread.onSpinWait();
-        }
+        Await.whileTrue(
+                () -> network.open(RaftMessage.WATCH) < followers || network.sent(RaftMessage.WATCH) < 2 * followers);
     }
 
     private Member startVoter(QuorumDirectory directory, List<Voter> voters, int i) throws IOException {

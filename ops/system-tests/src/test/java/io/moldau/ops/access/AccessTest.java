@@ -14,6 +14,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.reference.ReferenceNode;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
 import io.moldau.wire.message.ConsumerGroupHeartbeatResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -38,6 +39,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -224,7 +226,7 @@ class AccessTest {
                             .map(ConsumerGroupHeartbeatResponseData.TopicPartitions::topicId)
                             .toList();
                 }
-                Thread.sleep(50);
+                Await.pass(Duration.ofMillis(50));
             }
             assertThat(assigned).containsExactly(seen);
         }

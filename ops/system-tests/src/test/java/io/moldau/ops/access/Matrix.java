@@ -7,6 +7,7 @@ import io.moldau.common.acl.AclPermission;
 import io.moldau.common.acl.PatternType;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.ops.access.Requests.About;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.CreateAclsRequestData;
@@ -225,14 +226,7 @@ final class Matrix {
 
     /// Coordinators and new ACLs take a moment to be there.
     private static void until(Attempt attempt) throws Exception {
-        short error = -1;
-        for (int i = 0; i < 300 && error != 0; i++) {
-            error = attempt.error();
-            if (error != 0) {
-                Thread.sleep(100);
-            }
-        }
-        expect(0, error);
+        Await.whileTrue(() -> attempt.error() != 0);
     }
 
     private static void coordinated(Asker admin, String key, byte type) throws Exception {

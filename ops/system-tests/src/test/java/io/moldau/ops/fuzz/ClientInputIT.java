@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.ops.client.RawClient;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.AddPartitionsToTxnRequestData;
 import io.moldau.wire.message.AddPartitionsToTxnResponseData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
@@ -38,7 +39,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,8 +61,7 @@ class ClientInputIT {
             Calls.create(client, Map.of("t", Map.of()));
             // Each coordinator has two shards, and these keys reach both.
             for (String key : List.of("a", "b")) {
-                while (commit(client, key, "t", 1) != Errors.NONE
-                        || initProducer(client, key).errorCode() != 0) {
+                Await.whileTrue(() -> {
                     for (byte type = 0; type < 2; type++) {
                         client.call(
                                 ApiKey.FIND_COORDINATOR,
@@ -70,8 +69,9 @@ class ClientInputIT {
                                 new FindCoordinatorRequestData().setKey(key).setKeyType(type),
                                 FindCoordinatorResponseData.class);
                     }
-                    TimeUnit.MILLISECONDS.sleep(20);
-                }
+                    return commit(client, key, "t", 1) != Errors.NONE
+                            || initProducer(client, key).errorCode() != 0;
+                });
             }
         }
     }

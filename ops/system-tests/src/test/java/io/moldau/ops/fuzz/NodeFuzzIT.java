@@ -2,11 +2,13 @@ package io.moldau.ops.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Await;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -150,7 +152,7 @@ class NodeFuzzIT {
     /// A broken connection is often only the sign of a process that is ending.
     private static String cause(FuzzedNode node, Throwable failure) throws InterruptedException {
         if (failure instanceof IOException) {
-            TimeUnit.SECONDS.sleep(1);
+            Await.pass(Duration.ofSeconds(1));
             try {
                 node.check();
             } catch (AssertionError ended) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.ops.client.RawClient;
+import io.moldau.testing.Await;
 import io.moldau.wire.message.FindCoordinatorRequestData;
 import io.moldau.wire.message.FindCoordinatorResponseData;
 import io.moldau.wire.message.InitProducerIdRequestData;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /// A client that does nothing unusual, with a topic that the fuzzer never names.
 final class QuietClient {
@@ -148,7 +148,7 @@ final class QuietClient {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("The quiet client failed at " + what + ": " + outcome);
             }
-            TimeUnit.MILLISECONDS.sleep(50);
+            Await.pass(Duration.ofMillis(50));
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.moldau.ops.reference;
 
+import io.moldau.testing.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.Config;
@@ -14,21 +14,13 @@ import org.apache.kafka.common.config.ConfigResource;
 /// directories any more, and cordons those it is to cordon. What a tool asks for counts some moments after its end.
 public final class DirectoriesSettled {
 
-    private static final long DEADLINE_SECONDS = 60;
-
     private DirectoriesSettled() {}
 
     /// @param args `--bootstrap-server`, the address, and the value that `cordoned.log.dirs` has to have
     public static void main(String[] args) throws Exception {
         String cordoned = args.length > 2 ? args[2] : "";
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         try (var admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, args[1]))) {
-            while (moves(admin) || !cordoned(admin).equals(cordoned)) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new IllegalStateException("not settled within " + DEADLINE_SECONDS + " s");
-                }
-                TimeUnit.MILLISECONDS.sleep(50);
-            }
+            Await.whileTrue(() -> moves(admin) || !cordoned(admin).equals(cordoned));
         }
     }
 
