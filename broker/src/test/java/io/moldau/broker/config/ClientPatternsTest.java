@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 class ClientPatternsTest {
 
     /// The launcher's `-Xss`, less what the callers need.
-    private static final int STACK_BYTES = 448 << 10;
+    private static final int STACK_BYTES = 960 << 10;
 
     @Test
     void expressionsThatExhaustHeapOrStackOrNeverCompileAreRefused() {
