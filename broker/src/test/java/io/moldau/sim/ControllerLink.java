@@ -1,23 +1,16 @@
 package io.moldau.sim;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.controller.op.AlterPartition;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// after an error. One connection to each for requests, one for the long poll of metadata.
 final class ControllerLink implements NodeToController, ControllerChannels {
 
-    static final String ALTER_PARTITION = "alter partition";
+    static final String ALTER_PARTITION = AlterPartition.CALL.name();
 
     private static final long TIMEOUT_MS = 2_000;
     private static final long FETCH_TIMEOUT_MS = 12_000;
@@ -109,31 +102,18 @@ final class ControllerLink implements NodeToController, ControllerChannels {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
-        return askActive("register", controller -> controller.register(stamped));
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (request instanceof FetchMetadataRequest fetch) {
+            return fetch(fetch).thenApply(call::asResponse);
+        }
+        if (call.lane() == NodeCall.Lane.METADATA) {
+            return ask(followed, true, call.name(), controller -> controller.call(call, request));
+        }
+        Q stamped = call.withSeen(request, seen.get());
+        return askActive(call.name(), controller -> controller.call(call, stamped));
     }
 
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
-        return askActive("heartbeat", controller -> controller.heartbeat(stamped));
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
-        return askActive(ALTER_PARTITION, controller -> controller.alterPartition(stamped));
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        var stamped = request.toBuilder().setSeen(seen.get().toRecord()).build();
-        return askActive("producer ids", controller -> controller.allocateProducerIds(stamped));
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
+    private CompletableFuture<FetchMetadataResponse> fetch(FetchMetadataRequest request) {
         var bounded = request.toBuilder()
                 .setMaxWaitMs(Math.min(request.getMaxWaitMs(), maxWaitMs))
                 .build();
@@ -144,11 +124,6 @@ final class ControllerLink implements NodeToController, ControllerChannels {
                         active = response.getLeaderId();
                     }
                 });
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return ask(followed, true, "fetch snapshot", controller -> controller.fetchSnapshot(request));
     }
 
     @Override

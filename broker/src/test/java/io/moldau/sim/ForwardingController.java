@@ -1,20 +1,10 @@
 package io.moldau.sim;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
-import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,33 +18,8 @@ class ForwardingController implements NodeToController {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return controller.register(request);
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return controller.heartbeat(request);
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return controller.alterPartition(request);
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return controller.allocateProducerIds(request);
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        return controller.fetchMetadata(request);
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return controller.fetchSnapshot(request);
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        return controller.call(call, request);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.moldau.broker.controller;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.broker.controller.Controllers.Chosen;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -7,18 +8,7 @@ import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
-import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.wire.protocol.Message;
 import java.util.HashSet;
 import java.util.Set;
@@ -56,46 +46,17 @@ final class ActiveController implements NodeToController {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
-        return ask(deadline(), controller -> controller.register(stamped));
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
-        return ask(deadline(), controller -> controller.heartbeat(stamped));
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
-        return ask(deadline(), controller -> controller.alterPartition(stamped));
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        var stamped = request.toBuilder().setSeen(controllers.seen().toRecord()).build();
-        return ask(deadline(), controller -> controller.allocateProducerIds(stamped));
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        return controllers.chooseActive().channel().fetchMetadata(request);
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return controllers.chooseActive().channel().fetchSnapshot(request);
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (call.lane() == NodeCall.Lane.METADATA) {
+            return controllers.chooseActive().channel().call(call, request);
+        }
+        Q stamped = call.withSeen(request, controllers.seen());
+        return ask(time.nanoseconds() + DEADLINE_NANOS, controller -> controller.call(call, stamped));
     }
 
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
         return ask(context.deadlineNanos(), controller -> controller.forward(context, request, controllers.seen()));
-    }
-
-    private long deadline() {
-        return time.nanoseconds() + DEADLINE_NANOS;
     }
 
     private <T> CompletableFuture<T> ask(long deadlineNanos, Function<NodeToController, CompletableFuture<T>> request) {

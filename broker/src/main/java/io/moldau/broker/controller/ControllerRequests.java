@@ -2,7 +2,6 @@ package io.moldau.broker.controller;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.broker.peer.NodeApi;
 import io.moldau.broker.request.NodeRequest;
@@ -14,16 +13,13 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.ControllerOperations;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AlterPartitionRequest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.ClusterIdentityResponse;
-import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchSnapshotRequest;
 import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.metadata.message.ForwardResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftRequests;
 import io.moldau.metadata.record.MetadataRecords;
@@ -33,10 +29,13 @@ import io.moldau.wire.protocol.ByteBufferWritable;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What other nodes ask of the controller in this process: the other end of [RemoteController]. Event loops call it.
@@ -85,17 +84,32 @@ public final class ControllerRequests implements NodeRequestHandler {
         this.time = time;
     }
 
+    /// The keys of all requests that are served.
+    public static List<Short> keys() {
+        return Stream.concat(
+                        Calls.BY_KEY.keySet().stream(),
+                        Stream.of(NodeApi.values()).map(NodeApi::key))
+                .sorted()
+                .toList();
+    }
+
+    /// Loaded at the first request, which a node that runs alone never gets.
+    private static final class Calls {
+        static final Map<Short, NodeCall<?, ?>> BY_KEY = Stream.concat(
+                        Stream.of(NodeToController.FETCH_METADATA, NodeToController.FETCH_SNAPSHOT),
+                        ControllerOperations.calls().stream())
+                .collect(Collectors.toUnmodifiableMap(NodeCall::key, call -> call));
+    }
+
     @Override
     public boolean serves(short key) {
-        return NodeApi.forKey(key) != null;
+        return NodeApi.forKey(key) != null || Calls.BY_KEY.containsKey(key);
     }
 
     @Override
     public CompletableFuture<ByteBuffer> handle(NodeRequest request) {
         NodeApi api = NodeApi.forKey(request.key());
-        if (api == null) {
-            throw new IllegalArgumentException("key " + request.key() + " is not served");
-        }
+        NodeCall<?, ?> call = Calls.BY_KEY.get(request.key());
         if (!request.rights().allowCluster(AclOperation.CLUSTER_ACTION)) {
             return CompletableFuture.failedFuture(new ApiException(
                     Errors.CLUSTER_AUTHORIZATION_FAILED,
@@ -103,38 +117,33 @@ public final class ControllerRequests implements NodeRequestHandler {
                             + " into super.users."));
         }
         try {
+            if (call != null) {
+                return serve(call, request);
+            }
             return switch (api) {
-                case REGISTER_BROKER -> answer(request, RegisterBrokerRequest.parser(), local::register);
-                case BROKER_HEARTBEAT -> heartbeat(request);
-                case ALTER_PARTITION -> answer(request, AlterPartitionRequest.parser(), local::alterPartition);
-                case ALLOCATE_PRODUCER_IDS ->
-                    answer(request, AllocateProducerIdsRequest.parser(), local::allocateProducerIds);
-                case FETCH_METADATA -> answer(request, FetchMetadataRequest.parser(), local::fetchMetadata);
-                case FETCH_SNAPSHOT -> answer(request, FetchSnapshotRequest.parser(), local::fetchSnapshot);
-                case FORWARD -> answer(request, ForwardRequest.parser(), this::forward);
+                case FORWARD ->
+                    forward(ForwardRequest.parseFrom(request.body())).thenApply(ControllerRequests::bytes);
                 case CLUSTER_IDENTITY -> CompletableFuture.completedFuture(bytes(identity()));
                 case RAFT -> raft(request.body());
+                case null -> throw new IllegalArgumentException("key " + request.key() + " is not served");
             };
         } catch (InvalidProtocolBufferException | MalformedMessageException e) {
-            return CompletableFuture.failedFuture(
-                    new ApiException(Errors.INVALID_REQUEST, api + " cannot be read: " + e.getMessage()));
+            return CompletableFuture.failedFuture(new ApiException(
+                    Errors.INVALID_REQUEST, (call != null ? call : api) + " cannot be read: " + e.getMessage()));
         }
     }
 
-    private static <Q> CompletableFuture<ByteBuffer> answer(
-            NodeRequest request, Parser<Q> parser, Function<Q, ? extends CompletableFuture<? extends MessageLite>> call)
-            throws InvalidProtocolBufferException {
-        return call.apply(parser.parseFrom(request.body())).thenApply(ControllerRequests::bytes);
+    private <Q extends MessageLite, R extends MessageLite> CompletableFuture<ByteBuffer> serve(
+            NodeCall<Q, R> call, NodeRequest request) throws InvalidProtocolBufferException {
+        Q parsed = call.parseRequest(request.body());
+        if (parsed instanceof BrokerHeartbeatRequest heartbeat) {
+            request.whenConnectionEnds(() -> lost.onLost(heartbeat.getBrokerId(), heartbeat.getBrokerEpoch()));
+        }
+        return local.call(call, parsed).thenApply(ControllerRequests::bytes);
     }
 
     private static ByteBuffer bytes(MessageLite message) {
         return ByteBuffer.wrap(message.toByteArray());
-    }
-
-    private CompletableFuture<ByteBuffer> heartbeat(NodeRequest request) throws InvalidProtocolBufferException {
-        BrokerHeartbeatRequest heartbeat = BrokerHeartbeatRequest.parseFrom(request.body());
-        request.whenConnectionEnds(() -> lost.onLost(heartbeat.getBrokerId(), heartbeat.getBrokerEpoch()));
-        return local.heartbeat(heartbeat).thenApply(ControllerRequests::bytes);
     }
 
     private CompletableFuture<ByteBuffer> raft(ByteBuffer body) {

@@ -1,22 +1,14 @@
 package io.moldau.broker.controller;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.broker.controller.Controllers.Chosen;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,7 +43,14 @@ final class MetadataSources implements ControllerChannels {
         }
 
         @Override
-        public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
+        public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
+                NodeCall<Q, R> call, Q request) {
+            return request instanceof FetchMetadataRequest fetch
+                    ? fetch(fetch).thenApply(call::asResponse)
+                    : chosen.channel().call(call, request);
+        }
+
+        private CompletableFuture<FetchMetadataResponse> fetch(FetchMetadataRequest request) {
             // The wait at the controller in this process is as short as at others when there are any: it may be cut
             // off.
             FetchMetadataRequest bounded = controllers.isChoice()
@@ -70,31 +69,6 @@ final class MetadataSources implements ControllerChannels {
                     }
                 }
             });
-        }
-
-        @Override
-        public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-            return chosen.channel().fetchSnapshot(request);
-        }
-
-        @Override
-        public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-            return chosen.channel().register(request);
-        }
-
-        @Override
-        public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-            return chosen.channel().heartbeat(request);
-        }
-
-        @Override
-        public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-            return chosen.channel().alterPartition(request);
-        }
-
-        @Override
-        public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-            return chosen.channel().allocateProducerIds(request);
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.moldau.broker.controller;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.broker.peer.NodeApi;
 import io.moldau.broker.peer.PeerClient;
@@ -12,23 +11,13 @@ import io.moldau.common.Errors;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.ClusterIdentityRequest;
 import io.moldau.metadata.message.ClusterIdentityResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
 import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.metadata.message.ForwardResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
 import io.moldau.wire.protocol.ByteBufferWritable;
@@ -99,73 +88,34 @@ final class RemoteController implements NodeToController, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return call(
-                active.heartbeats(),
-                NodeApi.REGISTER_BROKER,
-                request,
-                REQUEST_TIMEOUT_MS,
-                RegisterBrokerResponse.parser());
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return call(
-                active.heartbeats(),
-                NodeApi.BROKER_HEARTBEAT,
-                request,
-                REQUEST_TIMEOUT_MS,
-                BrokerHeartbeatResponse.parser());
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return call(
-                active.partitions(),
-                NodeApi.ALTER_PARTITION,
-                request,
-                REQUEST_TIMEOUT_MS,
-                AlterPartitionResponse.parser());
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return call(
-                active.partitions(),
-                NodeApi.ALLOCATE_PRODUCER_IDS,
-                request,
-                REQUEST_TIMEOUT_MS,
-                AllocateProducerIdsResponse.parser());
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        int waitMs = Math.min(request.getMaxWaitMs(), METADATA_WAIT_MS);
-        return call(
-                metadata,
-                NodeApi.FETCH_METADATA,
-                request.toBuilder().setMaxWaitMs(waitMs).build(),
-                waitMs + METADATA_GRACE_MS,
-                FetchMetadataResponse.parser());
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return call(
-                metadata,
-                NodeApi.FETCH_SNAPSHOT,
-                request,
-                METADATA_WAIT_MS + METADATA_GRACE_MS,
-                FetchSnapshotResponse.parser());
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (request instanceof FetchMetadataRequest fetch) {
+            int waitMs = Math.min(fetch.getMaxWaitMs(), METADATA_WAIT_MS);
+            return send(
+                    metadata,
+                    call.key(),
+                    fetch.toBuilder().setMaxWaitMs(waitMs).build(),
+                    waitMs + METADATA_GRACE_MS,
+                    call::parseResponse);
+        }
+        PeerClient connection = switch (call.lane()) {
+            case HEARTBEATS -> active.heartbeats();
+            case PARTITIONS -> active.partitions();
+            case FORWARDING -> active.forwarding();
+            case METADATA -> metadata;
+        };
+        long timeoutMs =
+                call.lane() == NodeCall.Lane.METADATA ? METADATA_WAIT_MS + METADATA_GRACE_MS : REQUEST_TIMEOUT_MS;
+        return send(connection, call.key(), request, timeoutMs, call::parseResponse);
     }
 
     CompletableFuture<ClusterIdentityResponse> identity(int nodeId) {
-        return call(
+        return send(
                 metadata,
-                NodeApi.CLUSTER_IDENTITY,
+                NodeApi.CLUSTER_IDENTITY.key(),
                 ClusterIdentityRequest.newBuilder().setNodeId(nodeId).build(),
                 METADATA_GRACE_MS,
-                ClusterIdentityResponse.parser());
+                ClusterIdentityResponse::parseFrom);
     }
 
     @Override
@@ -205,7 +155,7 @@ final class RemoteController implements NodeToController, AutoCloseable {
         if (clientId != null) {
             forwarded.setClientId(clientId);
         }
-        return call(active.forwarding(), NodeApi.FORWARD, forwarded.build(), leftMs, ForwardResponse.parser())
+        return send(active.forwarding(), NodeApi.FORWARD.key(), forwarded.build(), leftMs, ForwardResponse::parseFrom)
                 .thenApply(answer -> response(api, version, answer));
     }
 
@@ -221,17 +171,22 @@ final class RemoteController implements NodeToController, AutoCloseable {
         }
     }
 
-    private static <T> CompletableFuture<T> call(
-            PeerClient connection, NodeApi api, MessageLite request, long timeoutMs, Parser<T> parser) {
+    private interface ResponseParser<T> {
+        T parseFrom(ByteBuffer bytes) throws InvalidProtocolBufferException;
+    }
+
+    private static <T> CompletableFuture<T> send(
+            PeerClient connection, short key, MessageLite request, long timeoutMs, ResponseParser<T> parser) {
         return connection
-                .call(api.key(), ByteBuffer.wrap(request.toByteArray()), timeoutMs)
+                .call(key, ByteBuffer.wrap(request.toByteArray()), timeoutMs)
                 .thenApply(bytes -> {
                     try {
                         return parser.parseFrom(bytes);
                     } catch (InvalidProtocolBufferException e) {
                         throw new ApiException(
                                 Errors.UNKNOWN_SERVER_ERROR,
-                                "The controller's answer to " + api + " cannot be read: " + e.getMessage());
+                                "The controller's answer to "
+                                        + request.getClass().getSimpleName() + " cannot be read: " + e.getMessage());
                     }
                 });
     }

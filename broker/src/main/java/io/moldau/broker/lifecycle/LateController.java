@@ -1,20 +1,11 @@
 package io.moldau.broker.lifecycle;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,34 +29,11 @@ public final class LateController implements NodeToController {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return controller.thenCompose(it -> it.register(request));
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return controller.thenCompose(it -> it.heartbeat(request));
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return controller.thenCompose(it -> it.alterPartition(request));
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return controller.thenCompose(it -> it.allocateProducerIds(request));
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        onFetch.accept(request);
-        return controller.thenCompose(it -> it.fetchMetadata(request));
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return controller.thenCompose(it -> it.fetchSnapshot(request));
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (request instanceof FetchMetadataRequest fetch) {
+            onFetch.accept(fetch);
+        }
+        return controller.thenCompose(it -> it.call(call, request));
     }
 
     @Override

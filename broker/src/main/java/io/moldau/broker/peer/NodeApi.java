@@ -2,17 +2,13 @@ package io.moldau.broker.peer;
 
 import org.jspecify.annotations.Nullable;
 
-/// The requests nodes make of each other that the Kafka protocol has no equal form of. They come with a Kafka request
-/// header of version 2 and a response header of version 1 on the listeners of controllers, and no ApiVersions answer
-/// names them. Their bodies are protobuf; an answer begins with an error code of two bytes, and where that is not 0 the
-/// rest is a message for people.
+/// The requests of nodes that a controller's listener serves itself. All others are a
+/// [io.moldau.metadata.controller.NodeCall], and share the range of keys from 20000 on.
+///
+/// They come with a Kafka request header of version 2 and a response header of version 1, and no ApiVersions response
+/// names them. Their bodies are protobuf; a response begins with an error code of two bytes, and where that is not 0
+/// the rest is a message for people.
 public enum NodeApi {
-    REGISTER_BROKER(20_000),
-    BROKER_HEARTBEAT(20_001),
-    ALTER_PARTITION(20_002),
-    ALLOCATE_PRODUCER_IDS(20_003),
-    FETCH_METADATA(20_004),
-    FETCH_SNAPSHOT(20_005),
     FORWARD(20_006),
     CLUSTER_IDENTITY(20_008),
     RAFT(20_010);

@@ -1,19 +1,9 @@
 package io.moldau.broker.api;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
-import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
-import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.wire.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,32 +49,7 @@ public final class FakeController implements NodeToController {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        throw new UnsupportedOperationException();
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        throw new UnsupportedOperationException(call.name());
     }
 }

@@ -10,6 +10,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
@@ -219,13 +220,13 @@ class ControllersTest {
     @Test
     void whatCannotBeReadIsRefused() {
         three();
-        for (NodeApi api : List.of(NodeApi.REGISTER_BROKER, NodeApi.FORWARD, NodeApi.RAFT)) {
+        for (short key : List.of(RegisterBroker.CALL.key(), NodeApi.FORWARD.key(), NodeApi.RAFT.key())) {
             ByteBuffer nonsense = ByteBuffer.wrap(new byte[] {(byte) 0xff, (byte) 0xff, 1});
             CompletableFuture<ByteBuffer> answer =
-                    network.connect("", 1, "test").call(api.key(), nonsense, 1000);
+                    network.connect("", 1, "test").call(key, nonsense, 1000);
             assertThat(answer).isCompletedExceptionally();
             assertThat(((ApiException) answer.exceptionNow()).error())
-                    .as("%s", api)
+                    .as("key %d", key)
                     .isEqualTo(Errors.INVALID_REQUEST);
         }
     }
@@ -276,5 +277,10 @@ class ControllersTest {
 
         assertThat(((ApiException) response.exceptionNow()).error()).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(member(1).asked).isZero();
+    }
+
+    @Test
+    void noTwoRequestsShareAKey() {
+        assertThat(ControllerRequests.keys()).doesNotHaveDuplicates().allMatch(key -> key >= 20_000);
     }
 }

@@ -1,9 +1,11 @@
 package io.moldau.broker.controller;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -42,38 +44,27 @@ final class FakeQuorumMember implements NodeToController {
     }
 
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-        return ifActive(() ->
-                RegisterBrokerResponse.newBuilder().setBrokerEpoch(brokerEpoch).build());
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return ifActive(
-                () -> BrokerHeartbeatResponse.newBuilder().setIsCaughtUp(true).build());
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return ifActive(AlterPartitionResponse::getDefaultInstance);
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return ifActive(AllocateProducerIdsResponse::getDefaultInstance);
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        return CompletableFuture.completedFuture(FetchMetadataResponse.newBuilder()
-                .setLeaderId(leaderId)
-                .setLeaderEpoch(epoch)
-                .build());
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return CompletableFuture.completedFuture(FetchSnapshotResponse.getDefaultInstance());
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        CompletableFuture<MessageLite> response = switch (request) {
+            case RegisterBrokerRequest _ ->
+                ifActive(() -> RegisterBrokerResponse.newBuilder()
+                        .setBrokerEpoch(brokerEpoch)
+                        .build());
+            case BrokerHeartbeatRequest _ ->
+                ifActive(() ->
+                        BrokerHeartbeatResponse.newBuilder().setIsCaughtUp(true).build());
+            case AlterPartitionRequest _ -> ifActive(AlterPartitionResponse::getDefaultInstance);
+            case AllocateProducerIdsRequest _ -> ifActive(AllocateProducerIdsResponse::getDefaultInstance);
+            case FetchMetadataRequest _ ->
+                CompletableFuture.completedFuture(FetchMetadataResponse.newBuilder()
+                        .setLeaderId(leaderId)
+                        .setLeaderEpoch(epoch)
+                        .build());
+            case FetchSnapshotRequest _ ->
+                CompletableFuture.completedFuture(FetchSnapshotResponse.getDefaultInstance());
+            default -> throw new UnsupportedOperationException(call.name());
+        };
+        return response.thenApply(call::asResponse);
     }
 
     @Override

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.moldau.broker.controller.ControllerRequests;
 import io.moldau.broker.peer.NodeApi;
 import io.moldau.broker.sasl.TestTokens;
 import io.moldau.common.Errors;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AlterPartitionRequest;
+import io.moldau.metadata.channel.NodeToController;
+import io.moldau.metadata.controller.ControllerOperations;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.ClusterIdentityRequest;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchSnapshotRequest;
 import io.moldau.metadata.message.ForwardRequest;
-import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
@@ -38,12 +38,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,15 +89,16 @@ class HostileInputTest {
             "{\"iss\":\"us\",\"aud\":\"kafka\",\"sub\":" + "[".repeat(9000));
 
     /// All but the messages between voters, some of which are never answered.
-    private static final Map<NodeApi, com.google.protobuf.Message> OF_NODES = new EnumMap<>(Map.of(
-            NodeApi.REGISTER_BROKER, RegisterBrokerRequest.getDefaultInstance(),
-            NodeApi.BROKER_HEARTBEAT, BrokerHeartbeatRequest.getDefaultInstance(),
-            NodeApi.ALTER_PARTITION, AlterPartitionRequest.getDefaultInstance(),
-            NodeApi.ALLOCATE_PRODUCER_IDS, AllocateProducerIdsRequest.getDefaultInstance(),
-            NodeApi.FETCH_METADATA, FetchMetadataRequest.getDefaultInstance(),
-            NodeApi.FETCH_SNAPSHOT, FetchSnapshotRequest.getDefaultInstance(),
-            NodeApi.FORWARD, ForwardRequest.getDefaultInstance(),
-            NodeApi.CLUSTER_IDENTITY, ClusterIdentityRequest.getDefaultInstance()));
+    private static final Map<Short, com.google.protobuf.Message> OF_NODES = new TreeMap<>(Map.of(
+            NodeToController.FETCH_METADATA.key(), FetchMetadataRequest.getDefaultInstance(),
+            NodeToController.FETCH_SNAPSHOT.key(), FetchSnapshotRequest.getDefaultInstance(),
+            NodeApi.FORWARD.key(), ForwardRequest.getDefaultInstance(),
+            NodeApi.CLUSTER_IDENTITY.key(), ClusterIdentityRequest.getDefaultInstance()));
+
+    static {
+        ControllerOperations.calls()
+                .forEach(call -> OF_NODES.put(call.key(), (com.google.protobuf.Message) call.emptyRequest()));
+    }
 
     private static final List<ApiKey> OF_COORDINATORS = List.of(
             ApiKey.JOIN_GROUP,
@@ -357,11 +358,12 @@ class HostileInputTest {
                 noise[i] &= 0x1B;
             }
         }
-        return nodeRequest(NodeApi.values()[random.nextInt(NodeApi.values().length)], noise);
+        List<Short> keys = ControllerRequests.keys();
+        return nodeRequest(keys.get(random.nextInt(keys.size())), noise);
     }
 
-    private static byte[] nodeRequest(NodeApi api, byte[] body) {
-        return Requests.request(api.key(), (short) 0, 0, (short) 2, body);
+    private static byte[] nodeRequest(short key, byte[] body) {
+        return Requests.request(key, (short) 0, 0, (short) 2, body);
     }
 
     /// What only nodes should say, with sense in it, to a controller that takes anybody for a node.
@@ -369,7 +371,7 @@ class HostileInputTest {
     void requestsOfNodesAreAnswered(long seed) throws Exception {
         begin(seed);
         for (var kind : OF_NODES.entrySet()) {
-            NodeApi api = kind.getKey();
+            short api = kind.getKey();
             byte[] body = randomOf(kind.getValue()).toByteArray();
             byte[] sent = nodeRequest(api, random.nextInt(4) == 0 ? contents.damaged(body) : body);
             String what = api + ": " + HexFormat.of().formatHex(sent);
@@ -403,7 +405,7 @@ class HostileInputTest {
                         Requests.bytes(new CreateDelegationTokenRequestData().setMaxLifetimeMs(60_000), version)))
                 .build();
         try (var client = node.connect("CONTROLLER", 1)) {
-            client.send(nodeRequest(NodeApi.FORWARD, forwarded.toByteArray()));
+            client.send(nodeRequest(NodeApi.FORWARD.key(), forwarded.toByteArray()));
             byte[] answer = Objects.requireNonNull(client.receive());
             assertThat(Errors.forCode(ByteBuffer.wrap(answer).getShort(5))).isEqualTo(Errors.INVALID_REQUEST);
         }

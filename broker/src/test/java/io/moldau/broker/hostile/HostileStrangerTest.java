@@ -2,7 +2,7 @@ package io.moldau.broker.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.peer.NodeApi;
+import io.moldau.broker.controller.ControllerRequests;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.MetadataImage;
@@ -233,20 +233,20 @@ class HostileStrangerTest {
     void requestsOfNodesAreRefused(long seed) throws Exception {
         begin(seed);
         State before = State.now();
-        for (NodeApi api : NodeApi.values()) {
+        for (short key : ControllerRequests.keys()) {
             byte[] body = new byte[random.nextInt(200)];
             random.nextBytes(body);
             try (var client = loggedIn("CONTROLLER")) {
-                client.send(Requests.request(api.key(), (short) 0, 0, (short) 2, body));
+                client.send(Requests.request(key, (short) 0, 0, (short) 2, body));
                 byte[] answer = client.receive();
                 if (answer != null) {
                     // Behind the header, which is a correlation id and no tagged fields.
                     assertThat(Errors.forCode(java.nio.ByteBuffer.wrap(answer).getShort(5)))
-                            .as(api.toString())
+                            .as("key %d", key)
                             .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
                 }
             }
-            node.assertNothingFailed(api.toString());
+            node.assertNothingFailed("key " + key);
         }
         assertThat(State.now()).isEqualTo(before);
     }

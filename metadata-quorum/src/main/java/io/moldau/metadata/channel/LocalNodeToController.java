@@ -1,5 +1,6 @@
 package io.moldau.metadata.channel;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -7,41 +8,13 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.Controller;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
-import io.moldau.metadata.message.FetchMetadataResponse;
 import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
 import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.wire.message.AlterClientQuotasRequestData;
-import io.moldau.wire.message.AlterConfigsRequestData;
-import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
-import io.moldau.wire.message.AlterUserScramCredentialsRequestData;
-import io.moldau.wire.message.AssignReplicasToDirsRequestData;
-import io.moldau.wire.message.ControllerRegistrationRequestData;
-import io.moldau.wire.message.CreateAclsRequestData;
-import io.moldau.wire.message.CreateDelegationTokenRequestData;
-import io.moldau.wire.message.CreatePartitionsRequestData;
-import io.moldau.wire.message.CreateTopicsRequestData;
-import io.moldau.wire.message.DeleteAclsRequestData;
-import io.moldau.wire.message.DeleteTopicsRequestData;
-import io.moldau.wire.message.ElectLeadersRequestData;
-import io.moldau.wire.message.ExpireDelegationTokenRequestData;
-import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
-import io.moldau.wire.message.ListPartitionReassignmentsRequestData;
-import io.moldau.wire.message.RenewDelegationTokenRequestData;
-import io.moldau.wire.message.UnregisterBrokerRequestData;
-import io.moldau.wire.message.UnregisterControllerRequestData;
-import io.moldau.wire.message.UpdateFeaturesRequestData;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,45 +42,20 @@ public final class LocalNodeToController implements NodeToController {
         this.time = time;
     }
 
-    private ControllerContext context() {
-        return ControllerContext.internal(time.nanoseconds() + TIMEOUT_NANOS);
-    }
-
     @Override
-    public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
+    public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (request instanceof FetchMetadataRequest fetch) {
+            return fetches.fetchMetadata(fetch).thenApply(call::asResponse);
+        }
+        if (request instanceof FetchSnapshotRequest fetch) {
+            return fetches.fetchSnapshot(fetch).thenApply(call::asResponse);
+        }
         // A broker of another cluster id gets the controller's own, final refusal.
-        boolean ours = MetadataRecords.uuid(request.getClusterId()).equals(clusterId);
+        boolean foreign = request instanceof RegisterBrokerRequest registration
+                && !MetadataRecords.uuid(registration.getClusterId()).equals(clusterId);
         return unlessRefused(
-                ours ? MetadataPosition.from(request.getSeen()) : MetadataPosition.NONE,
-                () -> controller.registerBroker(context(), request));
-    }
-
-    @Override
-    public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return unlessRefused(
-                MetadataPosition.from(request.getSeen()), () -> controller.brokerHeartbeat(context(), request));
-    }
-
-    @Override
-    public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return unlessRefused(
-                MetadataPosition.from(request.getSeen()), () -> controller.alterPartition(context(), request));
-    }
-
-    @Override
-    public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-        return unlessRefused(
-                MetadataPosition.from(request.getSeen()), () -> controller.allocateProducerIds(context(), request));
-    }
-
-    @Override
-    public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-        return fetches.fetchMetadata(request);
-    }
-
-    @Override
-    public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-        return fetches.fetchSnapshot(request);
+                foreign ? MetadataPosition.NONE : call.seen(request),
+                () -> controller.call(ControllerContext.internal(time.nanoseconds() + TIMEOUT_NANOS), call, request));
     }
 
     /// A controller with other metadata than the node has seen must not acknowledge anything for it: the node's
@@ -128,39 +76,6 @@ public final class LocalNodeToController implements NodeToController {
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
         CompletableFuture<Message> aboutTheQuorum = quorumRequests.handle(context, request);
-        return aboutTheQuorum != null
-                ? aboutTheQuorum
-                : dispatch(controller, context, request).thenApply(response -> response);
-    }
-
-    /// Calls the controller's method for a client's request.
-    static CompletableFuture<? extends Message> dispatch(
-            Controller controller, ControllerContext context, Message request) {
-        return switch (request) {
-            case CreateTopicsRequestData data -> controller.createTopics(context, data);
-            case DeleteTopicsRequestData data -> controller.deleteTopics(context, data);
-            case CreatePartitionsRequestData data -> controller.createPartitions(context, data);
-            case IncrementalAlterConfigsRequestData data -> controller.incrementalAlterConfigs(context, data);
-            case AlterConfigsRequestData data -> controller.alterConfigs(context, data);
-            case CreateAclsRequestData data -> controller.createAcls(context, data);
-            case DeleteAclsRequestData data -> controller.deleteAcls(context, data);
-            case AlterUserScramCredentialsRequestData data -> controller.alterUserScramCredentials(context, data);
-            case CreateDelegationTokenRequestData data -> controller.createDelegationToken(context, data);
-            case RenewDelegationTokenRequestData data -> controller.renewDelegationToken(context, data);
-            case ExpireDelegationTokenRequestData data -> controller.expireDelegationToken(context, data);
-            case AlterClientQuotasRequestData data -> controller.alterClientQuotas(context, data);
-            case ElectLeadersRequestData data -> controller.electLeaders(context, data);
-            case AlterPartitionReassignmentsRequestData data -> controller.alterPartitionReassignments(context, data);
-            case ListPartitionReassignmentsRequestData data -> controller.listPartitionReassignments(context, data);
-            case ControllerRegistrationRequestData data -> controller.registerController(context, data);
-            case UnregisterControllerRequestData data -> controller.unregisterController(context, data);
-            case UpdateFeaturesRequestData data -> controller.updateFeatures(context, data);
-            case AssignReplicasToDirsRequestData data -> controller.assignReplicasToDirs(context, data);
-            case UnregisterBrokerRequestData data -> controller.unregisterBroker(context, data);
-            default ->
-                CompletableFuture.failedFuture(new ApiException(
-                        Errors.UNSUPPORTED_VERSION,
-                        "The controller does not answer requests of API key " + request.apiKey() + "."));
-        };
+        return aboutTheQuorum != null ? aboutTheQuorum : controller.forward(context, request);
     }
 }

@@ -157,46 +157,19 @@ public record ControllerSettings(
     }
 
     public ControllerSettings withDefaultReplicationFactor(int factor) {
-        return with(defaultPartitions, factor, deleteTopicEnable, uncleanLeaderElection, minInsyncReplicas, balance);
+        return with(defaultPartitions, factor, deleteTopicEnable, minInsyncReplicas);
     }
 
     public ControllerSettings withDefaultPartitions(int partitions) {
-        return with(
-                partitions,
-                defaultReplicationFactor,
-                deleteTopicEnable,
-                uncleanLeaderElection,
-                minInsyncReplicas,
-                balance);
+        return with(partitions, defaultReplicationFactor, deleteTopicEnable, minInsyncReplicas);
     }
 
     public ControllerSettings withDeleteTopicEnable(boolean enable) {
-        return with(
-                defaultPartitions, defaultReplicationFactor, enable, uncleanLeaderElection, minInsyncReplicas, balance);
-    }
-
-    public ControllerSettings withUncleanLeaderElection(boolean enable) {
-        return with(defaultPartitions, defaultReplicationFactor, deleteTopicEnable, enable, minInsyncReplicas, balance);
+        return with(defaultPartitions, defaultReplicationFactor, enable, minInsyncReplicas);
     }
 
     public ControllerSettings withMinInsyncReplicas(int replicas) {
-        return with(
-                defaultPartitions,
-                defaultReplicationFactor,
-                deleteTopicEnable,
-                uncleanLeaderElection,
-                replicas,
-                balance);
-    }
-
-    public ControllerSettings withBalance(LeaderBalance newBalance) {
-        return with(
-                defaultPartitions,
-                defaultReplicationFactor,
-                deleteTopicEnable,
-                uncleanLeaderElection,
-                minInsyncReplicas,
-                newBalance);
+        return with(defaultPartitions, defaultReplicationFactor, deleteTopicEnable, replicas);
     }
 
     public ControllerSettings withFlushedDurability(boolean flushed) {
@@ -217,18 +190,17 @@ public record ControllerSettings(
                 metadataMemory);
     }
 
-    private ControllerSettings with(
-            int partitions, int factor, boolean delete, boolean unclean, int minInsync, LeaderBalance newBalance) {
+    private ControllerSettings with(int partitions, int factor, boolean delete, int minInsync) {
         return new ControllerSettings(
                 partitions,
                 factor,
                 delete,
-                unclean,
+                uncleanLeaderElection,
                 minInsync,
                 flushedDurability,
                 brokerSessionTimeoutMs,
                 maxIdleIntervalMs,
-                newBalance,
+                balance,
                 interBrokerListener,
                 features,
                 mutationQuota,

@@ -1,7 +1,6 @@
 package io.moldau.metadata.image;
 
 import java.util.Collections;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +48,5 @@ public final class ClusterDelta {
 
     public @Nullable BrokerRegistration after(int brokerId) {
         return image.broker(brokerId);
-    }
-
-    /// Whether the broker's process is another one than before.
-    public boolean isReplaced(int brokerId) {
-        BrokerRegistration before = before(brokerId);
-        BrokerRegistration after = after(brokerId);
-        return before != null && after != null && !Objects.equals(before.incarnationId(), after.incarnationId());
     }
 }

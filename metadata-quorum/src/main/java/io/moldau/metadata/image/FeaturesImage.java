@@ -38,10 +38,6 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
         return MoldauVersion.of(level(MoldauVersion.FEATURE)).orElseThrow();
     }
 
-    public short metadataVersion() {
-        return level(METADATA_VERSION);
-    }
-
     public boolean hasEligibleLeaderReplicas() {
         return level(ELIGIBLE_LEADER_REPLICAS) >= 1;
     }

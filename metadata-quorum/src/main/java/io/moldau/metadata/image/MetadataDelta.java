@@ -7,7 +7,6 @@ import io.moldau.metadata.record.MetadataRecords;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
@@ -195,9 +194,5 @@ public final class MetadataDelta {
 
     public ConfigurationsDelta configsDelta() {
         return new ConfigurationsDelta(base.configs(), configs, touchedConfigs);
-    }
-
-    public @Nullable ProducerIdsImage changedProducerIds() {
-        return base.producerIds().equals(producerIds) ? null : producerIds;
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.metadata.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -9,6 +10,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.Bootstrap;
 import io.moldau.metadata.event.ManualEventLoop;
@@ -20,18 +22,9 @@ import io.moldau.metadata.image.RandomRecords;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.loader.MetadataLoader;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
-import io.moldau.metadata.message.AllocateProducerIdsRequest;
-import io.moldau.metadata.message.AllocateProducerIdsResponse;
-import io.moldau.metadata.message.AlterPartitionRequest;
-import io.moldau.metadata.message.AlterPartitionResponse;
-import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.FetchMetadataResponse;
 import io.moldau.metadata.message.FetchSnapshotRequest;
-import io.moldau.metadata.message.FetchSnapshotResponse;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.metadata.message.SnapshotId;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.metadata.record.MetadataBatch;
@@ -312,34 +305,15 @@ class MetadataFetchTest {
         }
 
         @Override
-        public CompletableFuture<FetchMetadataResponse> fetchMetadata(FetchMetadataRequest request) {
-            lastSeen = MetadataPosition.from(request.getSeen());
-            return broken ? refused() : service.fetchMetadata(request);
-        }
-
-        @Override
-        public CompletableFuture<FetchSnapshotResponse> fetchSnapshot(FetchSnapshotRequest request) {
-            return broken ? refused() : service.fetchSnapshot(request);
-        }
-
-        @Override
-        public CompletableFuture<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
-            return refused();
-        }
-
-        @Override
-        public CompletableFuture<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-            return refused();
-        }
-
-        @Override
-        public CompletableFuture<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-            return refused();
-        }
-
-        @Override
-        public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
-            return refused();
+        public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
+                NodeCall<Q, R> call, Q request) {
+            if (request instanceof FetchMetadataRequest fetch) {
+                lastSeen = MetadataPosition.from(fetch.getSeen());
+                return broken ? refused() : service.fetchMetadata(fetch).thenApply(call::asResponse);
+            }
+            return request instanceof FetchSnapshotRequest fetch && !broken
+                    ? service.fetchSnapshot(fetch).thenApply(call::asResponse)
+                    : refused();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.controller.ControllerResult;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.AllocateProducerIdsResponse;
@@ -12,6 +13,15 @@ import java.util.List;
 
 /// Hands out the next block of producer ids. A block is used by one broker and never given out again.
 public final class AllocateProducerIds {
+
+    public static final NodeCall<AllocateProducerIdsRequest, AllocateProducerIdsResponse> CALL = new NodeCall<>(
+            "allocateProducerIds",
+            20_003,
+            NodeCall.Lane.PARTITIONS,
+            AllocateProducerIdsRequest.getDefaultInstance(),
+            AllocateProducerIdsResponse.getDefaultInstance(),
+            AllocateProducerIdsRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
 
     public static final int BLOCK_SIZE = 1000;
 

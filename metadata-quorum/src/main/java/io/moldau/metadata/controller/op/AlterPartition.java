@@ -4,6 +4,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -28,6 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// proposes the ISR there is takes back an earlier proposal: the partition epoch rises, and that one is
 /// refused when it comes late.
 public final class AlterPartition {
+
+    public static final NodeCall<AlterPartitionRequest, AlterPartitionResponse> CALL = new NodeCall<>(
+            "alterPartition",
+            20_002,
+            NodeCall.Lane.PARTITIONS,
+            AlterPartitionRequest.getDefaultInstance(),
+            AlterPartitionResponse.getDefaultInstance(),
+            AlterPartitionRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
 
     private final ControllerSettings settings;
 

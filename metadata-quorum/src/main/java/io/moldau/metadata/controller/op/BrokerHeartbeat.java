@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataDelta;
@@ -22,6 +23,15 @@ import org.jspecify.annotations.Nullable;
 ///     fenced --caught up--> unfenced --wants to stop--> in controlled shutdown --leads nothing--> may stop
 ///        ^------wants a fence------|
 public final class BrokerHeartbeat {
+
+    public static final NodeCall<BrokerHeartbeatRequest, BrokerHeartbeatResponse> CALL = new NodeCall<>(
+            "brokerHeartbeat",
+            20_001,
+            NodeCall.Lane.HEARTBEATS,
+            BrokerHeartbeatRequest.getDefaultInstance(),
+            BrokerHeartbeatResponse.getDefaultInstance(),
+            BrokerHeartbeatRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
 
     private final ControllerSettings settings;
     private final ReplicaReports reports;

@@ -8,6 +8,7 @@ import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.BrokerProcesses.Liveness;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.RegisterBrokerRequest;
@@ -23,6 +24,15 @@ import java.util.Map;
 
 /// Registers a broker's process under its id, fenced at first.
 public final class RegisterBroker {
+
+    public static final NodeCall<RegisterBrokerRequest, RegisterBrokerResponse> CALL = new NodeCall<>(
+            "registerBroker",
+            20_000,
+            NodeCall.Lane.HEARTBEATS,
+            RegisterBrokerRequest.getDefaultInstance(),
+            RegisterBrokerResponse.getDefaultInstance(),
+            RegisterBrokerRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
 
     private final ControllerSettings settings;
     private final BrokerProcesses processes;

@@ -86,6 +86,12 @@ public final class RegisterController {
     }
 
     /// A voter is reached elsewhere than it registered (KIP-853).
+    public record Moved(int controllerId, List<Endpoint> listeners) {}
+
+    public ControllerResult<Boolean> moved(MetadataImage image, Moved request) {
+        return moved(image, request.controllerId(), request.listeners());
+    }
+
     public ControllerResult<Boolean> moved(MetadataImage image, int controllerId, List<Endpoint> listeners) {
         ControllerRegistration before = image.cluster().controller(controllerId);
         var now = before == null

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.moldau.broker.TestNode;
+import io.moldau.broker.controller.ControllerRequests;
 import io.moldau.broker.peer.NodeApi;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -155,9 +156,9 @@ class AccessTest {
                 .build()
                 .toByteArray();
         try (var client = new Asker(controller, "127.0.0.10")) {
-            for (NodeApi api : NodeApi.values()) {
-                assertThat(client.askAsNode(api.key(), forged))
-                        .as(api.name())
+            for (short key : ControllerRequests.keys()) {
+                assertThat(client.askAsNode(key, forged))
+                        .as("key %d", key)
                         .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
             }
         }

@@ -1,0 +1,299 @@
+package io.moldau.metadata.controller;
+
+import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.Time;
+import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.FenceBroker;
+import io.moldau.metadata.controller.op.RegisterBroker;
+import io.moldau.metadata.controller.op.UnregisterBroker;
+import io.moldau.metadata.event.EventLoop;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.BrokerHeartbeatResponse;
+import io.moldau.metadata.message.RegisterBrokerRequest;
+import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.quorum.MetadataQuorum;
+import io.moldau.wire.message.UnregisterBrokerRequestData;
+import io.moldau.wire.message.UnregisterBrokerResponseData;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+/// Which brokers run: their sessions, the probes of those that may have crashed, and fencing. Owned by the
+/// controller's thread, unless a method says otherwise.
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+final class BrokerLiveness {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);
+
+    private final int nodeId;
+    private final ControllerSettings settings;
+    private final OperationQueue queue;
+    private final MetadataQuorum quorum;
+    private final EventLoop loop;
+    private final Time time;
+    private final ControllerMetrics metrics;
+    private final FenceBroker fenceBroker;
+    private final BrokerHeartbeats heartbeats;
+    private final CrashDetector crashes;
+    private final BrokerWatch watch;
+    private final BrokerProcesses processes = new BrokerProcesses();
+    private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
+
+    private EventLoop.@Nullable Timer probeTimer;
+    private EventLoop.@Nullable Timer watchTimer;
+    private boolean closed;
+
+    BrokerLiveness(
+            int nodeId,
+            ControllerSettings settings,
+            OperationQueue queue,
+            MetadataQuorum quorum,
+            EventLoop loop,
+            Time time,
+            ControllerMetrics metrics,
+            LivenessProbe probe,
+            Hazards hazards) {
+        this.nodeId = nodeId;
+        this.settings = settings;
+        this.queue = queue;
+        this.quorum = quorum;
+        this.loop = loop;
+        this.time = time;
+        this.metrics = metrics;
+        this.fenceBroker = new FenceBroker(settings);
+        long sessionNanos = TimeUnit.MILLISECONDS.toNanos(settings.brokerSessionTimeoutMs());
+        this.heartbeats = new BrokerHeartbeats(sessionNanos);
+        this.crashes = new CrashDetector(sessionNanos);
+        this.watch = new BrokerWatch(nodeId, settings.interBrokerListener(), probe, queue::signal, time, hazards);
+    }
+
+    void activated(long nowNanos) {
+        MetadataImage image = queue.image();
+        for (BrokerRegistration broker : image.cluster().brokers()) {
+            // Nobody knows what the last controller heard: everyone starts with a full session, and has caught up when
+            // it has seen what is known now.
+            heartbeats.register(broker.id(), broker.epoch(), image.offset(), nowNanos);
+            // A broker that went down together with the last controller will not be heard of: no need to wait a
+            // session.
+            if (!broker.fenced() && broker.id() != nodeId) {
+                crashes.suspect(broker.id(), broker.epoch(), nowNanos);
+            }
+        }
+        probeSuspects();
+    }
+
+    void deactivated() {
+        if (probeTimer != null) {
+            probeTimer.cancel();
+            probeTimer = null;
+        }
+        heartbeats.clear();
+        crashes.clear();
+        processes.clear();
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    /// Fences the brokers whose session has ended.
+    void tick(long now) {
+        for (BrokerHeartbeats.Expired expired : heartbeats.expired(now)) {
+            crashes.forget(expired.brokerId());
+            fence(expired.brokerId(), expired.brokerEpoch(), "its session ended");
+        }
+    }
+
+    /// Any thread.
+    void connectionEnded(int brokerId, long brokerEpoch) {
+        queue.signal(() -> {
+            processes.connectionEnded(brokerId, brokerEpoch);
+            if (queue.isOpen() && isUnfenced(brokerId, brokerEpoch)) {
+                crashes.suspect(brokerId, brokerEpoch, time.nanoseconds());
+                probeSuspects();
+            }
+        });
+    }
+
+    private void fence(int brokerId, long brokerEpoch, String why) {
+        heartbeats.remove(brokerId);
+        queue.internal("fenceBroker", image -> fenceBroker.plan(image, brokerId, brokerEpoch), fenced -> {
+            if (fenced) {
+                metrics.brokerFenced(brokerId);
+                LOG.info("broker fenced: broker={} brokerEpoch={} reason=\"{}\"", brokerId, brokerEpoch, why);
+            }
+        });
+    }
+
+    // ---- The operations that begin, extend and end sessions.
+
+    ControllerOperation<RegisterBrokerRequest, RegisterBrokerResponse> registration() {
+        var register = new RegisterBroker(settings, processes);
+        return new ControllerOperation<>() {
+            @Override
+            public ControllerResult<RegisterBrokerResponse> plan(
+                    MetadataImage image, ControllerContext context, RegisterBrokerRequest request) {
+                BrokerRegistration existing = image.cluster().broker(request.getBrokerId());
+                boolean live = existing != null
+                        && heartbeats.hasValidSession(existing.id(), existing.epoch(), time.nanoseconds());
+                try {
+                    return register.plan(image, request, live);
+                } finally {
+                    processes.takeRefusedClones().forEach(BrokerLiveness.this::cloneRefused);
+                }
+            }
+
+            @Override
+            public RegisterBrokerResponse applied(
+                    RegisterBrokerRequest request, RegisterBrokerResponse response, long index) {
+                heartbeats.register(request.getBrokerId(), response.getBrokerEpoch(), index, time.nanoseconds());
+                return response.toBuilder()
+                        .setRegistrationIndex(quorum.applied().position().index())
+                        .build();
+            }
+        };
+    }
+
+    ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse> heartbeat(ReplicaReports reports) {
+        var heartbeat = new BrokerHeartbeat(settings, reports);
+        return new ControllerOperation<>() {
+            @Override
+            public CompletableFuture<ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse>> prepare(
+                    BrokerHeartbeatRequest request) {
+                // Ahead of the queue: a heartbeat that waits there may have come before the broker's connection ended.
+                queue.signal(() -> crashes.heard(request.getBrokerId(), request.getBrokerEpoch()));
+                return CompletableFuture.completedFuture(this);
+            }
+
+            @Override
+            public ControllerResult<BrokerHeartbeatResponse> plan(
+                    MetadataImage image, ControllerContext context, BrokerHeartbeatRequest request) {
+                heard(image, request);
+                ControllerResult<BrokerHeartbeatResponse> result = heartbeat.plan(image, request, heartbeats);
+                long challenge = processes.challenge(request.getBrokerId(), request.getBrokerEpoch());
+                return challenge == 0
+                        ? result
+                        : ControllerResult.of(
+                                result.records(),
+                                result.response().toBuilder()
+                                        .setChallenge(challenge)
+                                        .build());
+            }
+
+            @Override
+            public BrokerHeartbeatResponse applied(
+                    BrokerHeartbeatRequest request, BrokerHeartbeatResponse response, long index) {
+                if (request.getWantShutDown()) {
+                    heartbeats.shuttingDown(request.getBrokerId(), index);
+                }
+                return response;
+            }
+        };
+    }
+
+    private void heard(MetadataImage image, BrokerHeartbeatRequest request) {
+        int brokerId = request.getBrokerId();
+        long now = time.nanoseconds();
+        BrokerRegistration broker = image.cluster().broker(brokerId);
+        if (broker != null && broker.epoch() == request.getBrokerEpoch() && !heartbeats.knows(brokerId)) {
+            // Its session had ended; it is back.
+            heartbeats.register(brokerId, broker.epoch(), queue.image().offset(), now);
+        }
+        if (broker != null && broker.epoch() == request.getBrokerEpoch()) {
+            processes.heard(brokerId, broker.epoch(), request.getWriteCount(), request.getChallenge());
+        }
+        heartbeats.touch(brokerId, request.getBrokerEpoch(), request.getCurrentMetadataIndex(), now);
+    }
+
+    ControllerOperation<UnregisterBrokerRequestData, UnregisterBrokerResponseData> unregistration() {
+        var unregister = new UnregisterBroker(settings);
+        return new ControllerOperation<>() {
+            @Override
+            public ControllerResult<UnregisterBrokerResponseData> plan(
+                    MetadataImage image, ControllerContext context, UnregisterBrokerRequestData request) {
+                return unregister.plan(image, request);
+            }
+
+            @Override
+            public UnregisterBrokerResponseData applied(
+                    UnregisterBrokerRequestData request, UnregisterBrokerResponseData response, long index) {
+                heartbeats.remove(request.brokerId());
+                processes.retain(id -> queue.image().cluster().broker(id) != null);
+                return response;
+            }
+        };
+    }
+
+    // ---- Brokers that may have crashed.
+
+    private boolean isUnfenced(int brokerId, long brokerEpoch) {
+        BrokerRegistration broker = queue.image().cluster().broker(brokerId);
+        return broker != null && !broker.fenced() && broker.epoch() == brokerEpoch;
+    }
+
+    private void probeSuspects() {
+        long now = time.nanoseconds();
+        int probedIn = queue.epoch();
+        for (CrashDetector.Probe due : crashes.due(now)) {
+            if (!isUnfenced(due.brokerId(), due.brokerEpoch())) {
+                crashes.forget(due.brokerId());
+                crashes.probed(due, false, now);
+                continue;
+            }
+            watch.isGone(Objects.requireNonNull(queue.image().cluster().broker(due.brokerId())))
+                    .whenComplete((gone, failure) ->
+                            queue.signal(() -> probed(due, failure == null && Boolean.TRUE.equals(gone), probedIn)));
+        }
+        if (probeTimer != null) {
+            probeTimer.cancel();
+            probeTimer = null;
+        }
+        Long next = crashes.nextDeadlineNanos();
+        if (next != null) {
+            probeTimer = loop.schedule(next, () -> {
+                probeTimer = null;
+                probeSuspects();
+            });
+        }
+    }
+
+    /// On the thread that applies metadata, also in a standby.
+    void onApplied() {
+        ClusterImage cluster = quorum.applied().image().cluster();
+        if (watched.getAndSet(cluster) != cluster) {
+            queue.signal(this::watchBrokers);
+        }
+    }
+
+    private void watchBrokers() {
+        if (watchTimer != null) {
+            watchTimer.cancel();
+            watchTimer = null;
+        }
+        if (!closed && watch.check(quorum.applied().image().cluster())) {
+            watchTimer = loop.schedule(time.nanoseconds() + ReachableListeners.FIRST_RETRY_NANOS, this::watchBrokers);
+        }
+    }
+
+    private void cloneRefused(int brokerId, String message) {
+        watch.cloneRefused(brokerId, message);
+        watchBrokers();
+    }
+
+    private void probed(CrashDetector.Probe done, boolean gone, int probedIn) {
+        boolean crashed = crashes.probed(done, gone, time.nanoseconds());
+        if (!queue.isOpen() || queue.epoch() != probedIn) {
+            return;
+        }
+        if (crashed) {
+            fence(done.brokerId(), done.brokerEpoch(), "its process is gone");
+        }
+        probeSuspects();
+    }
+}

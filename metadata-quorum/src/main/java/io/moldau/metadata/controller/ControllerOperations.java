@@ -1,0 +1,237 @@
+package io.moldau.metadata.controller;
+
+import com.google.protobuf.MessageLite;
+import io.moldau.metadata.controller.op.AllocateProducerIds;
+/// The table of everything that the active controller can be asked to do. An operation is built at its first request.
+/// Any thread.
+import io.moldau.metadata.controller.op.AlterClientQuotas;
+import io.moldau.metadata.controller.op.AlterConfigs;
+import io.moldau.metadata.controller.op.AlterPartition;
+import io.moldau.metadata.controller.op.AlterPartitionReassignments;
+import io.moldau.metadata.controller.op.AlterScramCredentials;
+import io.moldau.metadata.controller.op.AssignReplicasToDirs;
+import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.CreateAcls;
+import io.moldau.metadata.controller.op.CreatePartitions;
+import io.moldau.metadata.controller.op.CreateTopics;
+import io.moldau.metadata.controller.op.DeleteAcls;
+import io.moldau.metadata.controller.op.DeleteTopics;
+import io.moldau.metadata.controller.op.ElectLeaders;
+import io.moldau.metadata.controller.op.ListPartitionReassignments;
+import io.moldau.metadata.controller.op.RegisterBroker;
+import io.moldau.metadata.controller.op.RegisterController;
+import io.moldau.metadata.controller.op.UpdateFeatures;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.StripedReplicaPlacer;
+import io.moldau.wire.message.AlterClientQuotasRequestData;
+import io.moldau.wire.message.AlterConfigsRequestData;
+import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
+import io.moldau.wire.message.AlterUserScramCredentialsRequestData;
+import io.moldau.wire.message.AssignReplicasToDirsRequestData;
+import io.moldau.wire.message.ControllerRegistrationRequestData;
+import io.moldau.wire.message.CreateAclsRequestData;
+import io.moldau.wire.message.CreateDelegationTokenRequestData;
+import io.moldau.wire.message.CreateDelegationTokenResponseData;
+import io.moldau.wire.message.CreatePartitionsRequestData;
+import io.moldau.wire.message.CreatePartitionsResponseData;
+import io.moldau.wire.message.CreateTopicsRequestData;
+import io.moldau.wire.message.CreateTopicsResponseData;
+import io.moldau.wire.message.DeleteAclsRequestData;
+import io.moldau.wire.message.DeleteTopicsRequestData;
+import io.moldau.wire.message.DeleteTopicsResponseData;
+import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.ExpireDelegationTokenRequestData;
+import io.moldau.wire.message.ExpireDelegationTokenResponseData;
+import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
+import io.moldau.wire.message.ListPartitionReassignmentsRequestData;
+import io.moldau.wire.message.RenewDelegationTokenRequestData;
+import io.moldau.wire.message.RenewDelegationTokenResponseData;
+import io.moldau.wire.message.UnregisterBrokerRequestData;
+import io.moldau.wire.message.UnregisterControllerRequestData;
+import io.moldau.wire.message.UpdateFeaturesRequestData;
+import io.moldau.wire.message.UpdateFeaturesResponseData;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+public final class ControllerOperations {
+
+    /// The name is a label of metrics and appears in the audit trail.
+    private static final List<Row<?, ?>> TABLE = List.of(
+            growing("createTopics", CreateTopicsRequestData.class, ControllerOperations::createTopics),
+            row("deleteTopics", DeleteTopicsRequestData.class, ControllerOperations::deleteTopics),
+            growing("createPartitions", CreatePartitionsRequestData.class, ControllerOperations::createPartitions),
+            growing(
+                    "incrementalAlterConfigs",
+                    IncrementalAlterConfigsRequestData.class,
+                    p -> plain(new AlterConfigs(p.validator(), p.settings())::incremental)),
+            growing(
+                    "alterConfigs",
+                    AlterConfigsRequestData.class,
+                    p -> plain(new AlterConfigs(p.validator(), p.settings())::replacing)),
+            growing("createAcls", CreateAclsRequestData.class, p -> plain(new CreateAcls(p.random())::plan)),
+            row("deleteAcls", DeleteAclsRequestData.class, _ -> plain(new DeleteAcls()::plan)),
+            growing(
+                    "alterUserScramCredentials",
+                    AlterUserScramCredentialsRequestData.class,
+                    _ -> plain(new AlterScramCredentials()::plan)),
+            growing("createDelegationToken", CreateDelegationTokenRequestData.class, ControllerOperations::createToken),
+            row("renewDelegationToken", RenewDelegationTokenRequestData.class, ControllerOperations::renewToken),
+            row("expireDelegationToken", ExpireDelegationTokenRequestData.class, ControllerOperations::expireToken),
+            growing("alterClientQuotas", AlterClientQuotasRequestData.class, _ -> plain(new AlterClientQuotas()::plan)),
+            row(
+                    "electLeaders",
+                    ElectLeadersRequestData.class,
+                    p -> plain(new ElectLeaders(p.settings(), p.reports())::plan)),
+            growing(
+                    "alterPartitionReassignments",
+                    AlterPartitionReassignmentsRequestData.class,
+                    p -> plain(new AlterPartitionReassignments(p.settings())::plan)),
+            row(
+                    "listPartitionReassignments",
+                    ListPartitionReassignmentsRequestData.class,
+                    _ -> plain(new ListPartitionReassignments()::plan)),
+            row(
+                    "unregisterBroker",
+                    UnregisterBrokerRequestData.class,
+                    p -> p.liveness().unregistration()),
+            row(
+                    "registerController",
+                    ControllerRegistrationRequestData.class,
+                    _ -> plain(new RegisterController()::register)),
+            row(
+                    "unregisterController",
+                    UnregisterControllerRequestData.class,
+                    _ -> plain(new RegisterController()::unregister)),
+            row("controllerMoved", RegisterController.Moved.class, _ -> plain(new RegisterController()::moved)),
+            row("updateFeatures", UpdateFeaturesRequestData.class, ControllerOperations::updateFeatures),
+            row(
+                    "assignReplicasToDirs",
+                    AssignReplicasToDirsRequestData.class,
+                    p -> plain(new AssignReplicasToDirs(p.settings(), p.reports())::plan)),
+            row(RegisterBroker.CALL, p -> p.liveness().registration()),
+            row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),
+            row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
+            row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
+
+    /// @param call null if the request is not one of the nodes' own
+    private record Row<Q, R>(
+            String name,
+            Class<?> request,
+            @Nullable NodeCall<?, ?> call,
+            Function<ControllerParts, ControllerOperation<Q, R>> build) {}
+
+    record Named<Q, R>(String name, ControllerOperation<Q, R> operation) {}
+
+    private final ControllerParts parts;
+    private final Map<Class<?>, Named<?, ?>> built = new ConcurrentHashMap<>();
+
+    ControllerOperations(ControllerParts parts) {
+        this.parts = parts;
+    }
+
+    /// The operations that nodes ask for by a call of their own.
+    public static List<NodeCall<?, ?>> calls() {
+        return TABLE.stream()
+                .<NodeCall<?, ?>>map(Row::call)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// The operation for a request, or null if there is none. The caller knows the type of its response.
+    @SuppressWarnings("unchecked") // A row's operation takes requests of the row's class.
+    <Q, R> @Nullable Named<Q, R> of(Q request) {
+        return (Named<Q, R>) built.computeIfAbsent(request.getClass(), this::build);
+    }
+
+    private @Nullable Named<?, ?> build(Class<?> request) {
+        for (Row<?, ?> row : TABLE) {
+            if (row.request() == request) {
+                return new Named<>(row.name(), row.build().apply(parts));
+            }
+        }
+        return null;
+    }
+
+    // ---- Kinds of rows.
+
+    private static <Q, R> Row<Q, R> row(
+            String name, Class<Q> request, Function<ControllerParts, ControllerOperation<Q, R>> build) {
+        return new Row<>(name, request, null, build);
+    }
+
+    private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> row(
+            NodeCall<Q, R> call, Function<ControllerParts, ControllerOperation<Q, R>> build) {
+        return new Row<>(call.name(), call.emptyRequest().getClass(), call, build);
+    }
+
+    /// For an operation that only plans, and by which clients add to the metadata: it is refused when memory is short.
+    private static <Q, R> Row<Q, R> growing(
+            String name, Class<Q> type, Function<ControllerParts, ControllerOperation<Q, R>> build) {
+        return row(name, type, parts -> {
+            ControllerOperation<Q, R> operation = build.apply(parts);
+            return (image, context, request) -> parts.admission().admit(image, operation.plan(image, context, request));
+        });
+    }
+
+    /// An operation that depends on the image and the request alone.
+    private static <Q, R> ControllerOperation<Q, R> plain(BiFunction<MetadataImage, Q, ControllerResult<R>> plan) {
+        return (image, _, request) -> plan.apply(image, request);
+    }
+
+    // ---- Operations that also depend on who asks.
+
+    private static ControllerOperation<CreateTopicsRequestData, CreateTopicsResponseData> createTopics(
+            ControllerParts p) {
+        var create =
+                new CreateTopics(p.settings(), new StripedReplicaPlacer(), p.validator(), p.describer(), p.random());
+        return (image, context, request) ->
+                create.plan(image, request, p.quota(image, context, CreateTopics.STRICT_QUOTA_VERSION));
+    }
+
+    private static ControllerOperation<DeleteTopicsRequestData, DeleteTopicsResponseData> deleteTopics(
+            ControllerParts p) {
+        var delete = new DeleteTopics(p.settings());
+        return (image, context, request) -> delete.plan(
+                image, request, context.apiVersion(), p.quota(image, context, DeleteTopics.STRICT_QUOTA_VERSION));
+    }
+
+    private static ControllerOperation<CreatePartitionsRequestData, CreatePartitionsResponseData> createPartitions(
+            ControllerParts p) {
+        var create = new CreatePartitions(new StripedReplicaPlacer(), p.random());
+        return (image, context, request) ->
+                create.plan(image, request, p.quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION));
+    }
+
+    private static ControllerOperation<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> createToken(
+            ControllerParts p) {
+        return (_, context, request) -> p.tokens()
+                .create(
+                        request,
+                        context.principal(),
+                        context.apiVersion(),
+                        p.time().milliseconds());
+    }
+
+    private static ControllerOperation<RenewDelegationTokenRequestData, RenewDelegationTokenResponseData> renewToken(
+            ControllerParts p) {
+        return (image, context, request) ->
+                p.tokens().renew(image, request, context.principal(), p.time().milliseconds());
+    }
+
+    private static ControllerOperation<ExpireDelegationTokenRequestData, ExpireDelegationTokenResponseData> expireToken(
+            ControllerParts p) {
+        return (image, context, request) ->
+                p.tokens().expire(image, request, context.principal(), p.time().milliseconds());
+    }
+
+    private static ControllerOperation<UpdateFeaturesRequestData, UpdateFeaturesResponseData> updateFeatures(
+            ControllerParts p) {
+        var update = new UpdateFeatures(p.settings());
+        return (image, context, request) -> update.plan(image, request, p.nodeId(), context.apiVersion());
+    }
+}
