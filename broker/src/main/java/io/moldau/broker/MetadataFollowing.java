@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.DirectoryStamps;
 import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.common.Uuid;
@@ -24,6 +25,7 @@ final class MetadataFollowing {
     private final AccessControl access;
     private final Controllers controllers;
     private final SeenMetadata seen;
+    private final Executor background;
     private final Closings closings;
     private volatile @Nullable MetadataFetcher fetcher;
 
@@ -33,7 +35,9 @@ final class MetadataFollowing {
             AccessControl access,
             Controllers controllers,
             SeenMetadata seen,
+            Executor background,
             Closings closings) {
+        this.background = background;
         this.seen = seen;
         this.config = config;
         this.services = services;
@@ -65,6 +69,10 @@ final class MetadataFollowing {
     /// @param publishers of this node's parts, told in this order; those who only watch come behind them
     void start(DataDirectories directories, ThreadEventLoop loop, List<MetadataPublisher> publishers) {
         List<MetadataPublisher> all = new ArrayList<>(access.publishers());
+        all.add(closings.opened(
+                "directory stamps",
+                new DirectoryStamps(
+                        services.storage(), directories.directoryIds().keySet(), background)));
         all.add(new UnreadableSettings(services.hazards()));
         all.addAll(publishers);
         all.addAll(services.observers());

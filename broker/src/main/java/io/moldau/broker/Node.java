@@ -5,6 +5,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
+import io.moldau.broker.lifecycle.DirectoryFormats;
 import io.moldau.broker.lifecycle.KafkaDirectories;
 import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.SeenMetadata;
@@ -105,6 +106,10 @@ public final class Node implements AutoCloseable {
                     "A full disk cannot be recognised in this locale: allow native access, or start with LC_ALL=C.UTF-8"
                             + " and no LANGUAGE cause=\"{}\"",
                     untranslated);
+        }
+        List<String> newer = DirectoryFormats.findings(services.storage(), config.dataDirs());
+        if (!newer.isEmpty()) {
+            throw new StartException(String.join(" ", newer));
         }
         List<String> foreign = KafkaDirectories.findings(services.storage(), config.dataDirs());
         if (!foreign.isEmpty()) {

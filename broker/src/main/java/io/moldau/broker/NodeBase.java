@@ -108,7 +108,7 @@ record NodeBase(
                 new NodeListeners(config, settings, tls),
                 controllers,
                 cache,
-                new MetadataFollowing(config, services, access, controllers, seen, closings),
+                new MetadataFollowing(config, services, access, controllers, seen, background, closings),
                 logins,
                 access,
                 admin,

@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
@@ -134,6 +135,13 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @throws IOException if the directory is damaged
     public static @Nullable Uuid clusterIdOf(Path directory) throws IOException {
         return QuorumDirectory.clusterIdOf(directory);
+    }
+
+    /// Changes nothing.
+    ///
+    /// @throws NewerFormatException if a newer release has raised the level of the quorum's directory
+    public static void checkStamp(Path directory) throws NewerFormatException {
+        QuorumDirectory.checkStamp(directory);
     }
 
     /// Starts everything. Does not wait for a leader.

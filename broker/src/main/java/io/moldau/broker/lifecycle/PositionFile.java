@@ -1,6 +1,7 @@
 package io.moldau.broker.lifecycle;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataPosition;
 import java.io.IOException;
@@ -21,7 +22,7 @@ public final class PositionFile {
 
     /// Empty if the directory has none.
     ///
-    /// @throws IOException if it cannot be read or is corrupt
+    /// @throws IOException if it cannot be read, is corrupt, or is of a newer version
     public static Optional<MetadataPosition> read(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         if (!storage.exists(file)) {
@@ -35,6 +36,7 @@ public final class PositionFile {
         try {
             var properties = new Properties();
             properties.load(new StringReader(fields));
+            FileFormat.METADATA_POSITION.checkReadable(file, Long.parseLong(properties.getProperty("version", "1")));
             return Optional.of(new MetadataPosition(
                     Uuid.fromString(properties.getProperty("incarnation", "")),
                     Uuid.fromString(properties.getProperty("activation.id", "")),
@@ -47,7 +49,8 @@ public final class PositionFile {
 
     static void write(LogStorage storage, Path directory, MetadataPosition position) throws IOException {
         String fields = "incarnation=" + position.incarnation() + "\nactivation.id=" + position.activationId()
-                + "\nterm=" + position.term() + "\noffset=" + position.offset() + "\n";
+                + "\nterm=" + position.term() + "\noffset=" + position.offset() + "\nversion="
+                + FileFormat.METADATA_POSITION.version() + "\n";
         storage.replace(directory.resolve(NAME), withChecksum(fields).getBytes(StandardCharsets.UTF_8), true);
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
@@ -37,6 +38,8 @@ public final class SeenMetadata {
                 PositionFile.read(storage, directory)
                         .ifPresent(
                                 found -> stored.put(directory.toAbsolutePath().normalize(), found));
+            } catch (NewerFormatException e) {
+                throw new StartException(String.valueOf(e.getMessage()), e);
             } catch (IOException e) {
                 // Without it less is deleted, never more, so the start goes on.
                 LOG.warn("The metadata position of a directory is unknown and will be rewritten: {}", e.toString());

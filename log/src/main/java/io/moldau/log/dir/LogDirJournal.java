@@ -2,6 +2,8 @@ package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
 import io.moldau.log.recovery.LogDigest;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// which generation the file is (a checkpoint of generation N stands for all journals before N), in which run of
 /// the operating system it was written, and, for the checkpoint of a clean stop, the time of the clean-shutdown
 /// marker. If that is not the marker's time any more, another program has used the directory since, and nothing
-/// here is believed.
+/// here is believed. The header ends with the format version; a new kind of frame needs a new version.
 ///
 /// Kafka's own files cannot do this: they hold offsets only and are written once a minute. Kafka ignores these.
 ///
@@ -135,6 +137,22 @@ final class LogDirJournal {
             replay.logs.values().forEach(RememberedLog::machineFailed);
         }
         return new LogDirJournal(storage, logDir, replay, generation, notesMayBeMissing);
+    }
+
+    /// Reads only the headers of the checkpoint and the journals.
+    static void checkVersions(LogStorage storage, Path logDir) throws IOException {
+        for (var name : storage.list(logDir)) {
+            if (name.equals(CHECKPOINT) || name.startsWith(JOURNAL)) {
+                var head = ByteBuffer.allocate(MAX_FRAME_BYTES + 4);
+                try (var file = storage.open(logDir.resolve(name), LogStorage.Access.READ)) {
+                    file.read(head, 0);
+                }
+                int length = Replay.frameAt(head.flip(), 0);
+                if (length > 0 && head.get(8) == HEADER) {
+                    Replay.checkVersion(logDir.resolve(name), head.slice(9, length - 9));
+                }
+            }
+        }
     }
 
     /// The id that stands in the directory's `meta.properties`, empty if there is none: a journal
@@ -489,6 +507,7 @@ final class LogDirJournal {
         out.writeUTF(storage.bootId());
         out.writeLong(markerMs);
         out.writeUTF(directoryId);
+        out.writeShort(FileFormat.LOG_JOURNAL.version());
     }
 
     private static void writeState(DataOutputStream out, TopicPartition partition, RememberedLog log)
@@ -572,6 +591,9 @@ final class LogDirJournal {
                     continue;
                 }
                 byte type = buffer.get(start + 8);
+                if (type == HEADER) {
+                    checkVersion(file, buffer.slice(start + 9, length - 9));
+                }
                 // Without a header nobody knows whose notes these are.
                 begun |= type == HEADER;
                 if (begun && !foreign) {
@@ -589,6 +611,19 @@ final class LogDirJournal {
             boolean whole = sound && begun && !foreign;
             foreign = false;
             return whole;
+        }
+
+        /// A header without a version is of version 1.
+        private static void checkVersion(Path file, ByteBuffer header) throws NewerFormatException {
+            header.getLong();
+            text(header);
+            header.getLong();
+            if (header.hasRemaining()) {
+                text(header);
+            }
+            if (header.remaining() >= Short.BYTES) {
+                FileFormat.LOG_JOURNAL.checkReadable(file, Short.toUnsignedInt(header.getShort()));
+            }
         }
 
         /// The length of a sound frame, -1 if none begins there.

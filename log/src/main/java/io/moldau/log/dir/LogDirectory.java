@@ -106,6 +106,7 @@ final class LogDirectory implements LogJournal {
                 storage.syncDirectory(LogStorage.parent(path));
             }
             lock = storage.lock(path.resolve(".lock"));
+            RunMarks.checkVersion(storage, path);
             var marker = CleanShutdownMarker.read(storage, path);
             var markerFile = path.resolve(CleanShutdownMarker.FILE_NAME);
             long markerMs = marker.isPresent() ? storage.lastModifiedMs(markerFile) : -1;

@@ -1,5 +1,6 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.disk.FileFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,9 +19,19 @@ record RunMark(long brokerEpoch, long writeCount, String bootId, String witnessS
     private static final Pattern LINE = Pattern.compile(
             "(version=1 brokerEpoch=(\\d{1,18}) writeCount=(\\d{1,18}) boot=(\\S*) witness=(\\S*)) crc=(\\d{1,10})\\s*");
 
+    private static final Pattern ANY_VERSION = Pattern.compile("(version=(\\d{1,9})(?: .*)?) crc=(\\d{1,10})\\s*");
+
+    /// -1 if the bytes are torn.
+    static int version(byte[] bytes) {
+        var line = ANY_VERSION.matcher(new String(bytes, StandardCharsets.UTF_8));
+        return line.matches() && Long.parseLong(line.group(3)) == checksum(line.group(1))
+                ? Integer.parseInt(line.group(2))
+                : -1;
+    }
+
     byte[] toBytes() {
-        String fields = "version=1 brokerEpoch=" + brokerEpoch + " writeCount=" + writeCount + " boot=" + bootId
-                + " witness=" + witnessStamp;
+        String fields = "version=" + FileFormat.RUN_MARK.version() + " brokerEpoch=" + brokerEpoch + " writeCount="
+                + writeCount + " boot=" + bootId + " witness=" + witnessStamp;
         String line = fields + " crc=" + checksum(fields);
         return (line + " ".repeat(Math.max(0, LENGTH - 1 - line.length())) + "\n").getBytes(StandardCharsets.UTF_8);
     }

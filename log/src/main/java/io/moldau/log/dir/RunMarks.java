@@ -1,5 +1,7 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -166,6 +168,18 @@ public final class RunMarks {
     /// The broker epoch of the last process that used this directory, -1 if it is unknown.
     static long lastBrokerEpoch(LogStorage storage, Path directory) {
         return read(storage, directory).map(RunMark::brokerEpoch).orElse(-1L);
+    }
+
+    static void checkVersion(LogStorage storage, Path directory) throws NewerFormatException {
+        Path file = directory.resolve(MARK);
+        int version;
+        try {
+            version = storage.exists(file) ? RunMark.version(storage.readAll(file)) : -1;
+        } catch (IOException e) {
+            LOG.debug("The version of the run mark cannot be read file={}", file, e);
+            return;
+        }
+        FileFormat.RUN_MARK.checkReadable(file, version);
     }
 
     private static Optional<RunMark> read(LogStorage storage, Path directory) {

@@ -2,6 +2,7 @@ package io.moldau.metadata.image.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -22,11 +23,15 @@ public final class ImageReader {
 
     private ImageReader() {}
 
-    /// @throws CorruptSnapshotException if the snapshot is damaged, incomplete, or of a newer release
+    /// @throws CorruptSnapshotException if the snapshot is damaged or incomplete
+    /// @throws io.moldau.common.disk.NewerFormatException if it names a newer version, which no checksum covers
     public static Loaded read(InputStream stream) throws IOException {
         var in = new DataInputStream(stream);
         try {
             long magic = in.readLong();
+            if ((magic >>> 8) == (SnapshotFormat.MAGIC >>> 8)) {
+                FileFormat.METADATA_SNAPSHOT.checkReadable("The metadata snapshot", magic & 0xFF);
+            }
             if (magic != SnapshotFormat.MAGIC) {
                 throw new CorruptSnapshotException(
                         (magic >>> 8) == (SnapshotFormat.MAGIC >>> 8)

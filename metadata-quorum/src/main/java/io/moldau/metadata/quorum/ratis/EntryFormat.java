@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.metadata.record.MetadataBatch;
 import java.nio.ByteBuffer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -10,7 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /// entries.
 final class EntryFormat {
 
-    private static final byte VERSION = 1;
+    private static final byte VERSION = (byte) FileFormat.RAFT_ENTRY.version();
 
     private EntryFormat() {}
 

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.record.MetadataBatch;
@@ -71,8 +72,9 @@ public final class MetadataFiles {
     }
 
     /// @param directory as [#find] says
-    /// @throws IOException if the directory itself cannot be read
+    /// @throws IOException if the directory itself cannot be read, or a newer release wrote it
     public static void read(Path directory, Visitor visitor) throws IOException {
+        QuorumDirectory.checkStamp(directory);
         CommitMark.Mark mark = new CommitMark(directory.resolve("commit.mark")).read();
         long committed = mark == null ? -1 : mark.index();
         try (Stream<Path> groups = Files.list(directory.resolve("raft"))) {
@@ -102,6 +104,11 @@ public final class MetadataFiles {
         visitor.snapshot(newest.path(), newest.index(), newest.term());
         try (var in = new BufferedInputStream(Files.newInputStream(newest.path()), 1 << 16)) {
             ImageWriter.records(ImageReader.read(in).image(), visitor::snapshotRecord);
+        } catch (NewerFormatException e) {
+            if (RaftFiles.isAsNoted(newest.path())) {
+                throw e.in(newest.path());
+            }
+            visitor.damage(newest.path(), "its digest is wrong");
         } catch (IOException e) {
             visitor.damage(newest.path(), String.valueOf(e.getMessage()));
         }

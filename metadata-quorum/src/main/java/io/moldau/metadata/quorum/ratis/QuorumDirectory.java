@@ -1,13 +1,17 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.DurableDirectories;
+import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.NewerFormatException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Properties;
 import java.util.Set;
@@ -16,6 +20,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The directory of a voter and the file that says whose it is.
 ///
@@ -24,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///     raft/               Ratis' own; it must hold nothing else
 public final class QuorumDirectory {
 
-    private static final String VERSION = "1";
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
+
     private static final String CHECKSUM = "checksum=";
     private static final Set<String> KEYS =
             Set.of("version", "cluster.id", "node.id", "directory.id", "opened", "voter", "checksum");
@@ -35,6 +42,12 @@ public final class QuorumDirectory {
     private final Uuid directoryId;
     private boolean opened;
     private volatile boolean voter;
+
+    /// The level whose formats may be written here. It is stored as the version of `quorum.properties`, which every
+    /// release checks. Written under this object's lock.
+    private volatile MoldauVersion stamp = MoldauVersion.OLDEST;
+
+    private boolean stampFailing;
 
     private QuorumDirectory(Path path, Uuid clusterId, int nodeId, Uuid directoryId, boolean opened, boolean voter) {
         this.path = path;
@@ -73,10 +86,6 @@ public final class QuorumDirectory {
             return directory;
         }
         Properties properties = read(file);
-        if (!VERSION.equals(properties.getProperty("version"))) {
-            throw new IOException(file + " has version " + properties.getProperty("version") + ", this release reads "
-                    + VERSION + ": it was written by a newer release, run that one");
-        }
         var directory = new QuorumDirectory(
                 path,
                 Uuid.fromString(required(properties, "cluster.id", file)),
@@ -85,6 +94,7 @@ public final class QuorumDirectory {
                 Boolean.parseBoolean(required(properties, "opened", file)),
                 // Earlier releases knew nothing but voters.
                 Boolean.parseBoolean(properties.getProperty("voter", properties.getProperty("opened"))));
+        directory.stamp = stamp(properties, file);
         if (directory.nodeId != nodeId) {
             throw new IOException(path + " belongs to node " + directory.nodeId + ", but this is node " + nodeId
                     + ": set node.id=" + directory.nodeId + " or give this node a directory of its own");
@@ -130,10 +140,65 @@ public final class QuorumDirectory {
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged: " + e.getMessage() + ". " + remedy(file), e);
         }
+        String version = properties.getProperty("version", "");
+        if (sound && version.matches("\\d{1,9}")) {
+            // Before the keys: a newer version may have others.
+            FileFormat.QUORUM_PROPERTIES.checkReadable(file, Integer.parseInt(version));
+        }
         if (!sound || properties.isEmpty() || !KEYS.containsAll(properties.stringPropertyNames())) {
             throw new IOException(file + " is damaged. " + remedy(file));
         }
         return properties;
+    }
+
+    private static MoldauVersion stamp(Properties properties, Path file) throws IOException {
+        String version = required(properties, "version", file);
+        return Arrays.stream(MoldauVersion.values())
+                .filter(level -> version.equals(Integer.toString(FileFormat.QUORUM_PROPERTIES.version(level))))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IOException(file + " is corrupt: it has version " + version + ". " + remedy(file)));
+    }
+
+    /// Changes nothing. A missing or corrupt `quorum.properties` passes: [#open] refuses that.
+    ///
+    /// @throws NewerFormatException if the directory is of a level that this release does not know
+    public static void checkStamp(Path path) throws NewerFormatException {
+        Path file = path.resolve("quorum.properties");
+        try {
+            if (Files.exists(file)) {
+                read(file);
+            }
+        } catch (NewerFormatException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.debug("the stamp in {} cannot be read", file, e);
+        }
+    }
+
+    /// Durable on return. A stamp never goes down.
+    void raiseStamp(MoldauVersion level) throws IOException {
+        if (!stamp.isAtLeast(level)) {
+            synchronized (this) {
+                if (!stamp.isAtLeast(level)) {
+                    store(level);
+                    stamp = level;
+                }
+            }
+        }
+    }
+
+    /// [#raiseStamp] for a caller that tries again: a failure is logged once.
+    synchronized void tryRaiseStamp(MoldauVersion level) {
+        try {
+            raiseStamp(level);
+            stampFailing = false;
+        } catch (IOException e) {
+            if (!stampFailing) {
+                LOG.warn("{} keeps its older formats until it can be written; check its disk", path, e);
+            }
+            stampFailing = true;
+        }
     }
 
     private static String checksum(String text) {
@@ -193,8 +258,13 @@ public final class QuorumDirectory {
     }
 
     private synchronized void store() throws IOException {
-        String text = "version=" + VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\ndirectory.id="
-                + directoryId + "\nopened=" + opened + "\nvoter=" + voter + "\n";
+        store(stamp);
+    }
+
+    private void store(MoldauVersion level) throws IOException {
+        String text =
+                "version=" + FileFormat.QUORUM_PROPERTIES.version(level) + "\ncluster.id=" + clusterId + "\nnode.id="
+                        + nodeId + "\ndirectory.id=" + directoryId + "\nopened=" + opened + "\nvoter=" + voter + "\n";
         DurableFiles.replace(
                 path.resolve("quorum.properties"),
                 ByteBuffer.wrap((text + checksum(text)).getBytes(StandardCharsets.UTF_8)));

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.quorum.Voter;
 import java.io.BufferedInputStream;
@@ -75,6 +76,9 @@ final class RaftFiles {
         }
         try {
             CommitMark.Mark mark = commitMark.read();
+            // For their versions, before anything is repaired.
+            voteMark.read();
+            voters.read();
             List<Snapshot> damaged = new ArrayList<>();
             ImageReader.Loaded snapshot = newestSound(damaged);
             RaftLogFiles.Contents log =
@@ -92,6 +96,8 @@ final class RaftFiles {
             restoreDigests(snapshot);
             writeSeals(log.seals());
             return snapshot;
+        } catch (NewerFormatException e) {
+            throw e;
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()
@@ -145,6 +151,12 @@ final class RaftFiles {
                         snapshot.path(),
                         loaded.image().cluster().clusterId(),
                         loaded.index());
+            } catch (NewerFormatException e) {
+                // The digest tells a newer version from a flipped bit.
+                if (isAsNoted(snapshot.path())) {
+                    throw e.in(snapshot.path());
+                }
+                LOG.error("{} is corrupt: its digest is wrong", snapshot.path());
             } catch (IOException | RuntimeException e) {
                 LOG.error("{} is damaged: {}", snapshot.path(), String.valueOf(e.getMessage()));
             }
@@ -154,7 +166,7 @@ final class RaftFiles {
     }
 
     /// Whether the digest beside the snapshot is its own. One that differs in one place only is damaged itself.
-    private static boolean isAsNoted(Path snapshot) {
+    static boolean isAsNoted(Path snapshot) {
         try {
             MD5Hash stored = MD5FileUtil.readStoredMd5ForFile(snapshot.toFile());
             if (stored == null) {

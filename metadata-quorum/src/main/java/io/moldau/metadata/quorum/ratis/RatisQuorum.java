@@ -242,7 +242,7 @@ public final class RatisQuorum implements MetadataQuorum {
         this.metrics = metrics;
         this.faults = faults;
         this.names = new RaftNames(directory.raftDirectory(), directory.groupDirectory());
-        this.snapshots = new RatisSnapshots(names);
+        this.snapshots = new RatisSnapshots(names, directory);
         this.groupId = RaftGroupId.valueOf(directory.groupId());
         this.selfId = RaftPeerId.valueOf(config.self().key());
         String name = "metadata-quorum-" + config.self().nodeId();
@@ -921,6 +921,9 @@ public final class RatisQuorum implements MetadataQuorum {
     // ---- Maintenance thread.
 
     private void maintain() {
+        if (!closing) {
+            raiseStamp();
+        }
         RaftServer.Division own = division;
         RatisStateMachine machine = stateMachine;
         if (own == null || machine == null || closing) {
@@ -965,6 +968,10 @@ public final class RatisQuorum implements MetadataQuorum {
         if (bytesDue || timeDue) {
             snapshotNow(new CompletableFuture<>());
         }
+    }
+
+    private void raiseStamp() {
+        directory.tryRaiseStamp(applied.image().features().moldauVersion());
     }
 
     /// On the watching thread.
@@ -1190,6 +1197,7 @@ public final class RatisQuorum implements MetadataQuorum {
         if (!requests.awaitInstallation()) {
             LOG.warn("a metadata snapshot is still being installed while the quorum closes");
         }
+        raiseStamp();
         try {
             CommitMark.Mark committed = committed();
             if (current != null && whole && committed != null) {

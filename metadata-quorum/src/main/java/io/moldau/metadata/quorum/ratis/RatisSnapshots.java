@@ -38,6 +38,7 @@ final class RatisSnapshots implements SnapshotSource {
     private static final String TRANSFER_PREFIX = "snapshot-";
 
     private final RaftNames names;
+    private final QuorumDirectory owner;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private volatile @Nullable Path directory;
     private volatile @Nullable Path transfers;
@@ -46,7 +47,8 @@ final class RatisSnapshots implements SnapshotSource {
 
     private record Prepared(Path file, MD5Hash digest, long index, int term) {}
 
-    RatisSnapshots(RaftNames names) {
+    RatisSnapshots(RaftNames names, QuorumDirectory owner) {
+        this.owner = owner;
         this.names = names;
     }
 
@@ -160,6 +162,7 @@ final class RatisSnapshots implements SnapshotSource {
     }
 
     private Prepared write(AppliedMetadata.Position position) throws IOException {
+        owner.raiseStamp(position.image().features().moldauVersion());
         Path path = directory();
         Path file = path.resolve(PREPARED_PREFIX + position.term() + "_" + position.index());
         try (FileChannel channel = FileChannel.open(

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.FileFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,11 +17,13 @@ import org.slf4j.LoggerFactory;
 /// A small file beside the log that shows whether it is whole and whose it is. It says a second time, and with a
 /// checksum, what Ratis writes without one.
 ///
-///     CRC-32C of all that follows (4 bytes)  id of the voter's directory (16)  length (4)  content
+///     CRC-32C of all that follows (4 bytes)  id of the voter's directory (16)  version (1)  length (3)  content
 final class SealedFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(SealedFile.class);
     private static final int HEAD = 4 + 16 + 4;
+    private static final int LENGTH_BITS = 24;
+    private static final int MAX_LENGTH = (1 << LENGTH_BITS) - 1;
 
     private final Path path;
     private final @Nullable Uuid owner;
@@ -41,8 +44,10 @@ final class SealedFile {
         if (bytes.remaining() >= HEAD) {
             int crc = bytes.getInt();
             var id = new Uuid(bytes.getLong(), bytes.getLong());
-            int length = bytes.getInt();
-            if (length >= 0 && length <= bytes.remaining() && crc == crc(bytes.array(), HEAD + length)) {
+            int versionAndLength = bytes.getInt();
+            int length = versionAndLength & MAX_LENGTH;
+            if (length <= bytes.remaining() && crc == crc(bytes.array(), HEAD + length)) {
+                FileFormat.RAFT_MARK.checkReadable(path, versionAndLength >>> LENGTH_BITS);
                 if (owner == null || id.equals(owner)) {
                     return bytes.slice(HEAD, length);
                 }
@@ -77,13 +82,16 @@ final class SealedFile {
         }
     }
 
-    private ByteBuffer sealed(byte[] content, int size) {
+    private ByteBuffer sealed(byte[] content, int size) throws IOException {
+        if (content.length > MAX_LENGTH) {
+            throw new IOException(path + " cannot hold " + content.length + " bytes, only " + MAX_LENGTH);
+        }
         Uuid id = owner == null ? Uuid.ZERO : owner;
         ByteBuffer bytes = ByteBuffer.allocate(size);
         bytes.putInt(0)
                 .putLong(id.mostSignificantBits())
                 .putLong(id.leastSignificantBits())
-                .putInt(content.length)
+                .putInt(FileFormat.RAFT_MARK.version() << LENGTH_BITS | content.length)
                 .put(content);
         return bytes.putInt(0, crc(bytes.array(), HEAD + content.length)).rewind();
     }

@@ -1,9 +1,11 @@
 package io.moldau.metadata.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.ControllerSettings;
@@ -22,6 +24,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +41,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -236,6 +241,53 @@ class DamagedMetadataTest {
         } else {
             Files.write(directory.resolve(name), content);
         }
+    }
+
+    // ---- files of a newer release
+
+    @Test
+    void aNewerMarkIsRefusedAndKept() throws IOException {
+        for (String name : List.of("commit.mark", "vote.mark", "voters.mark", "log.mark")) {
+            var newer = ByteBuffer.wrap(content(name).clone());
+            var crc = new CRC32C();
+            int length = newer.getInt(20);
+            crc.update(newer.put(20, (byte) 9).array(), 4, 20 + length);
+            restore(name, newer.putInt(0, (int) crc.getValue()).array());
+            isRefusedAsNewer();
+        }
+    }
+
+    @Test
+    void aNewerSnapshotIsRefusedAndKeptButAFlippedVersionIsCorruption() throws IOException {
+        String name = files.keySet().stream()
+                .filter(it -> kind(it).equals("snapshot"))
+                .max(Comparator.comparingLong(it -> Long.parseLong(it.substring(it.lastIndexOf('_') + 1))))
+                .orElseThrow();
+        byte[] newer = content(name).clone();
+        newer[7] = 9;
+        restore(name, newer);
+        assertThat(check("a flipped version")).isTrue();
+
+        restore(name, newer);
+        var file = directory.resolve(name).toFile();
+        MD5FileUtil.saveMD5File(file, MD5FileUtil.computeMd5ForFile(file));
+        isRefusedAsNewer();
+    }
+
+    private void isRefusedAsNewer() throws IOException {
+        Map<String, byte[]> before = read();
+        QuorumDirectory opened = QuorumDirectory.open(directory, 1, CLUSTER, new SplittableRandom(5));
+        var raftFiles = new RaftFiles(
+                directory,
+                opened.groupDirectory(),
+                CLUSTER,
+                opened.directoryId(),
+                opened.commitMark(),
+                opened.voteMark());
+        assertThatThrownBy(raftFiles::check)
+                .isInstanceOf(NewerFormatException.class)
+                .hasMessageContainingAll(directory.toString(), "format version 9");
+        assertThat(read()).containsExactlyEntriesOf(before);
     }
 
     // ---- what comes of it

@@ -3,11 +3,13 @@ package io.moldau.metadata.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,5 +35,18 @@ class QuorumDirectoryTest {
 
         Files.delete(path.resolve("quorum.properties"));
         assertThatIOException().isThrownBy(this::open).withMessageContaining("there is a metadata log");
+    }
+
+    @Test
+    void theStampIsAVersionThatOlderReleasesRefuseAndNeverGoesDown() throws IOException {
+        Path file = path.resolve("quorum.properties");
+        open().raiseStamp(MoldauVersion.LEVEL_0);
+        assertThat(file).content().startsWith("version=1\n");
+
+        open().raiseStamp(MoldauVersion.LEVEL_1);
+        QuorumDirectory reopened = open();
+        reopened.raiseStamp(MoldauVersion.LEVEL_0);
+        reopened.markVoter(true);
+        assertThat(file).content().startsWith("version=2\n").contains("voter=true");
     }
 }

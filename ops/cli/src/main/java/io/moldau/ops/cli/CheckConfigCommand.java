@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.lifecycle.DirectoryFormats;
 import io.moldau.broker.lifecycle.KafkaDirectories;
 import io.moldau.broker.net.TlsContexts;
 import io.moldau.broker.sasl.kerberos.KerberosMechanism;
@@ -66,6 +67,7 @@ final class CheckConfigCommand implements Callable<Integer> {
                 var config = NodeConfig.fromProperties(settings);
                 findings = new ArrayList<>(TlsContexts.findings(config));
                 findings.addAll(KerberosMechanism.findings(config));
+                findings.addAll(DirectoryFormats.findings(new NioLogStorage(), config.dataDirs()));
                 findings.addAll(KafkaDirectories.findings(new NioLogStorage(), config.dataDirs()));
             }
         } catch (UsageException e) {

@@ -53,6 +53,7 @@ final class LogDumpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        paths.forEach(NewerDirectories::refuse);
         var dump = new LogDump(batches || records, records, this::print);
         for (Path path : paths) {
             try {

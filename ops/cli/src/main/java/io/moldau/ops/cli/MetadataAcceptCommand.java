@@ -55,6 +55,7 @@ final class MetadataAcceptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        directories.forEach(NewerDirectories::refuse);
         List<Map<String, Object>> found = new ArrayList<>();
         var table = new TextTable("DIRECTORY", "INCARNATION", "OFFSET");
         for (Path directory : directories) {

@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import com.google.protobuf.Message;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.quorum.ratis.MetadataFiles;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
@@ -59,6 +60,7 @@ final class MetadataDumpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        NewerDirectories.refuse(directory);
         Path found = MetadataFiles.find(directory);
         if (found == null) {
             throw new ToolException(
@@ -68,6 +70,8 @@ final class MetadataDumpCommand implements Callable<Integer> {
         var lines = new Lines();
         try {
             MetadataFiles.read(found, lines);
+        } catch (NewerFormatException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), NewerDirectories.REMEDY);
         } catch (IOException e) {
             throw new ToolException(
                     "The metadata in " + found + " cannot be read: " + e + ".", "May this user read the files?");

@@ -39,6 +39,7 @@ abstract class QuorumOrderCommand implements Callable<Integer> {
                     "There is no directory " + data + ".",
                     "Run the command on the controller's machine, with the directory that its /ready names.");
         }
+        NewerDirectories.refuse(data);
         Path directory = data.resolve("__cluster_metadata");
         try {
             var files = new AdmissionFiles(directory);

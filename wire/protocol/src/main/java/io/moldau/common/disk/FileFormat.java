@@ -1,0 +1,85 @@
+package io.moldau.common.disk;
+
+import io.moldau.common.InvariantViolation;
+import io.moldau.common.MoldauVersion;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// Every kind of file in a data directory, with the version that is written at each level of `moldau.version`.
+///
+/// To change a format, add a level, give the format its new version from that level on, and have the writer pass its
+/// directory's stamp to [#version(MoldauVersion)]. The stamp, not the metadata, says what may be written: raising it
+/// can fail, and it is what keeps older releases out. A version stays at its place in the file, under the same
+/// checksum.
+public enum FileFormat {
+    /// Includes the formula of the log digests in it.
+    LOG_JOURNAL("moldau-log-checkpoint|moldau-log-journal-\\d+", 1, 1),
+    /// The witness is never parsed and belongs to its mark.
+    RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
+    METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
+    LOG_MOVES("moldau-moves", 1, 1),
+
+    /// The stamp of the quorum's directory, so its version rises with every level.
+    QUORUM_PROPERTIES("quorum\\.properties", 1, 2),
+    RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
+    /// Our entries, in Ratis' segments and in the copies of truncated ones.
+    RAFT_ENTRY("log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-offset-\\d+", 1, 1),
+    METADATA_SNAPSHOT("((damaged\\.)?snapshot|prepared)\\.\\d+_\\d+|fetched\\.snapshot|metadata-snapshot", 1, 1),
+
+    /// Kafka's formats, with Kafka's versions. `meta.properties` holds the stamp of a log directory.
+    KAFKA(
+            "\\d{20}\\.(log|index|timeindex|txnindex|snapshot)(\\.(deleted|cleaned|swap))*"
+                    + "|leader-epoch-checkpoint|partition\\.metadata|meta\\.properties|\\.kafka_cleanshutdown"
+                    + "|(recovery-point|log-start|replication|cleaner)-offset-checkpoint",
+            0,
+            0),
+    /// Ratis' formats.
+    RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
+    /// Files whose content is never read.
+    MARKER("\\.lock|\\.moldau-reserve(-last)?|(recovering|founder)\\.mark|(found|resume)\\.order", 0, 0);
+
+    private static final String TEMPORARY = ".tmp";
+
+    private final String names;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Never changed or handed out.
+    private final int[] versions;
+
+    /// @param names a regular expression
+    /// @param versions from level 0 on; the last one also holds for all later levels
+    FileFormat(String names, int... versions) {
+        this.names = names;
+        this.versions = versions;
+    }
+
+    /// The format of files with this name, or of the file that a temporary one will replace.
+    public static Optional<FileFormat> of(String fileName) {
+        String name =
+                fileName.endsWith(TEMPORARY) ? fileName.substring(0, fileName.length() - TEMPORARY.length()) : fileName;
+        return Arrays.stream(values()).filter(it -> name.matches(it.names)).findFirst();
+    }
+
+    /// The version to write in a directory with that stamp.
+    public int version(MoldauVersion stamp) {
+        return versions[Math.min(stamp.level(), versions.length - 1)];
+    }
+
+    /// The version of a format that is the same at all levels.
+    public int version() {
+        int latest = version(MoldauVersion.LATEST);
+        if (latest != version(MoldauVersion.OLDEST)) {
+            throw new InvariantViolation(this + " differs between levels: its writer must pass the directory's stamp");
+        }
+        return latest;
+    }
+
+    /// Call it only for a version whose checksum, if it has one, is right.
+    ///
+    /// @param file named in the message
+    public void checkReadable(Object file, long found) throws NewerFormatException {
+        int latest = version(MoldauVersion.LATEST);
+        if (found > latest) {
+            throw new NewerFormatException(file, "format version", found, latest);
+        }
+    }
+}
