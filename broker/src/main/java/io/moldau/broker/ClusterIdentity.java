@@ -4,6 +4,7 @@ import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.ClusterFinder;
 import io.moldau.broker.controller.ControllerAddress;
+import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.peer.PeerClients;

@@ -4,19 +4,23 @@ import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.KnownConfigValidator;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.AdmissionSetup;
 import io.moldau.broker.controller.ControllerAddress;
 import io.moldau.broker.controller.ControllerRequests;
+import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.controller.ListenerProbe;
 import io.moldau.broker.controller.PeerRaftTransport;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
 import io.moldau.broker.lifecycle.StartException;
+import io.moldau.broker.listener.Advertised;
 import io.moldau.broker.metadata.ClusterView;
 import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
@@ -147,9 +151,10 @@ final class ControllerRole implements AutoCloseable {
     /// Makes the server for the controller's listeners; they are bound and opened by the node.
     NettyServer listen(NodeBase base) {
         peers.complete(base.peers().controllers());
-        RequestRouter router = base.admin()
+        RequestRouter router = base.assembly()
+                .admin()
                 .onController(
-                        RequestRouter.builder().metrics(services.meters().requests()),
+                        base.routes(services.meters().requests()),
                         base.controllers()::leaderId,
                         () -> known(base.listeners().bound()));
         return new NettyServer(

@@ -1,18 +1,22 @@
 package io.moldau.broker;
 
+import io.moldau.broker.access.AccessControl;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.DirectoryFormats;
 import io.moldau.broker.lifecycle.KafkaDirectories;
-import io.moldau.broker.lifecycle.PositionWriter;
+import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.NettyServer;
+import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.share.ShareGroupState;
+import io.moldau.broker.task.Closings;
 import io.moldau.common.Endpoint;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
@@ -37,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// clients once the controller lets it.
 ///
 /// It puts together what both roles need ([NodeBase]) and has the roles do the rest ([ControllerRole], [BrokerRole]).
-/// Services are made in these classes and nowhere else.
+/// A broker's services are made by its components ([BrokerAssembly]).
 ///
 /// Start and stop belong to one thread; everything else may be called from any.
 public final class Node implements AutoCloseable {
@@ -70,7 +74,9 @@ public final class Node implements AutoCloseable {
         this.config = config;
         this.services = services.sizedBy(config);
         this.settings = new BrokerSettings(config, services.memory().heapBytes());
-        this.access = closings.opened("audit trail", new AccessControl(config, services));
+        this.access = closings.opened(
+                "audit trail",
+                new AccessControl(config, services.time(), services.meters().requests()));
     }
 
     // --- start ---
@@ -183,7 +189,7 @@ public final class Node implements AutoCloseable {
         if (!config.isBroker() || !config.logDirs().contains(config.metadataLogDir())) {
             DirectorySpace space = DirectorySpace.ofMetadata(
                     services.storage(), config.metadataLogDir().toAbsolutePath().normalize());
-            base.spaces().watch(List.of(space), List::of, full -> {});
+            base.assembly().spaces().watch(List.of(space), List::of, full -> {});
         }
     }
 
@@ -204,26 +210,15 @@ public final class Node implements AutoCloseable {
     private Running startRoles(DataDirectories directories, NodeBase base, @Nullable ControllerRole controller)
             throws IOException {
         if (config.isBroker()) {
-            BrokerRole broker = new BrokerRole(config, settings, services, base, directories, stopped::get);
-            CompletableFuture<Void> ready = broker.start(directories);
+            BrokerRole broker = new BrokerRole(base, NodeDirectories.of(directories), services.meters(), stopped::get);
+            CompletableFuture<Void> ready = broker.start();
             return new Running(directories, base, base.listeners().bound(), ready, controller, broker);
         }
-        PositionWriter position = base.metadata().positionWriter(directories, base.background());
-        base.metadata()
-                .start(
-                        directories,
-                        base.metadata().loop(),
-                        List.of(
-                                base.cache(),
-                                position,
-                                base.tls(),
-                                new DynamicConnectionLimits(
-                                        config,
-                                        settings,
-                                        base.listeners().servers().getFirst(),
-                                        base.background()),
-                                base.logins().revocations(base.listeners().servers()),
-                                base.cache().notifier()));
+        base.assembly()
+                .follow(
+                        NodeDirectories.of(directories),
+                        base.publishers(base.listeners().servers().getFirst()),
+                        (_, position) -> List.of(position));
         CompletableFuture<Void> ready = Objects.requireNonNull(controller).started();
         return new Running(directories, base, base.listeners().bound(), ready, controller, null);
     }
@@ -276,12 +271,12 @@ public final class Node implements AutoCloseable {
         return parts;
     }
 
-    private BrokerRole broker() {
+    private BrokerAssembly broker() {
         BrokerRole broker = running().broker();
         if (broker == null) {
             throw new IllegalStateException("this node is no broker");
         }
-        return broker;
+        return broker.assembly();
     }
 
     public NodeConfig config() {
@@ -308,11 +303,11 @@ public final class Node implements AutoCloseable {
     }
 
     public LogDirs logDirs() {
-        return broker().logDirs();
+        return broker().view().logs();
     }
 
     public GroupCoordinator groups() {
-        return broker().groups();
+        return broker().view().groups();
     }
 
     /// What share groups remember of partitions.
@@ -342,16 +337,17 @@ public final class Node implements AutoCloseable {
                 listeners(),
                 services.time(),
                 base.cache()::image,
-                base.metadata()::progress,
-                base.resolver(),
-                topic -> base.resolver()
+                base.assembly()::progress,
+                base.context().resolver(),
+                topic -> base.context()
+                        .resolver()
                         .minInsyncReplicas(topic, base.cache().image().configs()),
                 base.controllers()::leaderId,
                 base.controllers().active(),
                 base.peers().brokers(),
                 base.peers()::toItself,
                 () -> controller == null ? null : controller.quorum(),
-                base.spaces()::all,
+                base.assembly().spaces()::all,
                 () -> base.loops()
                         .state(
                                 base.listeners().servers(),
@@ -365,6 +361,6 @@ public final class Node implements AutoCloseable {
                 stopped::get,
                 base.quotas(),
                 new OperatorAccess(base.logins().passwords(), access.access()),
-                broker == null ? null : broker.view());
+                broker == null ? null : broker.assembly().view());
     }
 }

@@ -1,32 +1,49 @@
 package io.moldau.broker;
 
+import io.moldau.broker.access.AccessControl;
+import io.moldau.broker.access.Logins;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.Platform;
+import io.moldau.broker.component.Publishers;
 import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
-import io.moldau.broker.config.SaslKeys;
+import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.lifecycle.SeenMetadata;
+import io.moldau.broker.listener.DynamicConnectionLimits;
+import io.moldau.broker.listener.NodeListeners;
+import io.moldau.broker.listener.NodePeers;
+import io.moldau.broker.listener.NodeTls;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.net.EventLoops;
+import io.moldau.broker.net.NettyServer;
 import io.moldau.broker.net.NetworkConfig;
 import io.moldau.broker.net.NetworkMemory;
+import io.moldau.broker.net.PooledMemory;
 import io.moldau.broker.quota.ClientQuotas;
-import io.moldau.common.hazard.Hazards;
+import io.moldau.broker.request.RequestMetrics;
+import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.settings.BrokerSettings;
+import io.moldau.broker.task.Closings;
+import io.moldau.broker.task.NodeThreads;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
 import io.moldau.common.time.TimerThread;
-import java.util.concurrent.ThreadPoolExecutor;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.publisher.MetadataPublisher;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What both roles of a node are built on: threads, network, and what is known of the cluster.
+/// The real platform of a node, and what both roles have at their listeners: threads, network, TLS and access control.
 ///
-/// @param closings takes what the roles open
-/// @param background threads that may wait for the disk
-/// @param admin the APIs that both roles serve
+/// @param observers told of new metadata after everybody else
 record NodeBase(
-        Closings closings,
-        ConfigResolver resolver,
-        TimerThread timer,
-        ThreadPoolExecutor background,
+        NodeAssembly assembly,
         NetworkConfig network,
         EventLoops loops,
         NetworkMemory networkMemory,
@@ -34,14 +51,10 @@ record NodeBase(
         NodePeers peers,
         NodeListeners listeners,
         Controllers controllers,
-        MetadataCache cache,
-        MetadataFollowing metadata,
         Logins logins,
         AccessControl access,
-        AdminApis admin,
         ClientQuotas quotas,
-        SpaceWatches spaces,
-        Hazards hazards) {
+        List<MetadataPublisher> observers) {
 
     /// @param controller this node's own, null if it is none
     static NodeBase open(
@@ -55,14 +68,23 @@ record NodeBase(
             SeenMetadata seen,
             Closings closings) {
         Time time = services.time();
-        NodeThreads threads = new NodeThreads(closings);
         TimerThread timer = closings.opened("timer", new TimerThread("moldau-timer", time, services.faults()));
-        ThreadPoolExecutor background = threads.background(config);
+        var threads = new NodeThreads(closings, config.get(NetworkKeys.BACKGROUND_THREADS), time, services.faults());
         NetworkConfig network = settings.network();
         EventLoops loops = closings.opened("event loops", new EventLoops(network.eventLoops(), time));
-        NodeTls tls = closings.opened("certificates", new NodeTls(config, time, background, services.faults()));
-        MetadataCache cache = new MetadataCache(timer);
-        NodePeers peers = new NodePeers(config, services, loops, background, threads, tls, cache);
+        NodeTls tls =
+                closings.opened("certificates", new NodeTls(config, time, threads.background(), services.faults()));
+        // Logins at other nodes read dynamic settings, and the metadata is fetched through those logins.
+        var image = new AtomicReference<Supplier<MetadataImage>>(() -> MetadataImage.EMPTY);
+        NodePeers peers = new NodePeers(
+                config,
+                time,
+                services.random(),
+                services.memory().directBytes(),
+                loops,
+                threads,
+                tls,
+                () -> Objects.requireNonNull(image.get()).get());
         Controllers controllers = closings.opened(
                 "connections to controllers",
                 new Controllers(
@@ -75,28 +97,25 @@ record NodeBase(
                         services.random(),
                         seen::position,
                         services.hazards()));
-        Logins logins = new Logins(config, services, cache::image, background);
-        AdminApis admin = new AdminApis(
-                config.nodeId(),
-                cache,
-                controllers.active(),
-                resolver,
-                services.logLevels(),
-                config.hasAuthorizer(),
-                logins.services(),
-                config.find(SaslKeys.TOKEN_SECRET_KEY),
-                background,
-                services.hazards());
-        closings.opened(
-                        "upkeep of the memory budget",
-                        new MemoryUpkeep(config.nodeId(), services.memory(), cache::image, time, timer, background))
-                .schedule();
-        access.writeTo(cache::image, peers.brokers());
-        return new NodeBase(
-                closings,
-                resolver,
+        var platform = new Platform(
+                time,
+                services.random(),
+                services.storage(),
+                services.memory(),
+                new PooledMemory(loops),
                 timer,
-                background,
+                threads,
+                peers.brokers(),
+                controllers.active(),
+                controllers.metadata(),
+                services.faults(),
+                services.hazards());
+        var assembly = new NodeAssembly(config, settings, resolver, platform, seen, services.logLevels(), closings);
+        NodeContext node = assembly.context();
+        image.set(node::image);
+        access.writeTo(node::image, peers.brokers());
+        return new NodeBase(
+                assembly,
                 network,
                 loops,
                 new NetworkMemory(
@@ -107,13 +126,42 @@ record NodeBase(
                 peers,
                 new NodeListeners(config, settings, tls),
                 controllers,
-                cache,
-                new MetadataFollowing(config, services, access, controllers, seen, background, closings),
-                logins,
+                new Logins(node, services.meters().logins()),
                 access,
-                admin,
-                settings.clientQuotas(() -> cache.image().quotas(), time),
-                new SpaceWatches(settings, services, resolver, cache, closings),
-                services.hazards());
+                settings.clientQuotas(() -> node.image().quotas(), time),
+                services.observers());
+    }
+
+    NodeContext context() {
+        return assembly.context();
+    }
+
+    MetadataCache cache() {
+        return context().cache();
+    }
+
+    Timer timer() {
+        return context().timer();
+    }
+
+    /// The routes that every listener has.
+    RequestRouter.Builder routes(RequestMetrics metrics) {
+        return logins.addRoutes(RequestRouter.builder().metrics(metrics));
+    }
+
+    /// What must hear of new metadata for the sake of the listeners, and the observers.
+    ///
+    /// @param server takes the limits on connections that are set while the node runs
+    Publishers publishers(NettyServer server) {
+        NodeContext node = context();
+        var publishers = new Publishers()
+                .add(Publishers.Phase.VISIBLE, logins.revocations(listeners.servers()))
+                .add(
+                        Publishers.Phase.SETTINGS,
+                        tls,
+                        new DynamicConnectionLimits(node.config(), node.settings(), server, node.background()));
+        access.addPublishers(publishers);
+        observers.forEach(observer -> publishers.add(Publishers.Phase.OBSERVERS, observer));
+        return publishers;
     }
 }

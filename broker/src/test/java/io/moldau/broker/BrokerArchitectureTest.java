@@ -1,5 +1,7 @@
 package io.moldau.broker;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -8,8 +10,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.nio.file.Files;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /// Who may know whom inside the broker.
 @AnalyzeClasses(packages = "io.moldau.broker", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -38,7 +43,7 @@ class BrokerArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.moldau.broker")
-            .because("only Node makes services; they get each other through constructors");
+            .because("the assembly knows the components, and they get each other through constructors");
 
     @ArchTest
     static final ArchRule CONFIGURATION_IS_PURE = noClasses()
@@ -110,4 +115,19 @@ class BrokerArchitectureTest {
             .should()
             .beFreeOfCycles()
             .because("a package can be understood with those below it alone");
+
+    @ArchTest
+    static final ArchRule COMPONENTS_FORM_NO_CYCLE = slices().matching("io.moldau.broker.component.(*)..")
+            .should()
+            .beFreeOfCycles()
+            .because("a component is built from those before it in the assembly");
+
+    @ArchTest
+    static final ArchRule COMPONENTS_USE_THE_PLATFORM = noClasses()
+            .that()
+            .resideInAPackage("io.moldau.broker.component..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.moldau.broker.net..", "java.net..")
+                    .or(belongToAnyOf(Thread.class, Executors.class, ThreadPoolExecutor.class, Files.class)))
+            .because("the simulator runs them with its own threads, network and disk");
 }

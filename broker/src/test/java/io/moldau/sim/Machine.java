@@ -11,8 +11,15 @@ class Machine implements Time {
     private static final long WALL_ORIGIN_MS = 1_780_000_000_000L;
 
     /// The threads that read or write the disk. Heartbeats, timers and the controller are not among them.
-    private static final Set<String> DISK_THREADS =
-            Set.of("connection", "replica fetch", "background", "maintenance", "metadata loader", "cleaner");
+    private static final Set<String> DISK_THREADS = Set.of(
+            "connection",
+            "replica-fetcher",
+            "background",
+            "flush",
+            "maintenance",
+            "metadata-loader",
+            "log-recovery",
+            "log-scrub");
 
     private final Scheduler scheduler;
     private final String name;

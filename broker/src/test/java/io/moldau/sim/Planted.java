@@ -3,7 +3,9 @@ package io.moldau.sim;
 import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerTerm;
+import io.moldau.broker.replica.LeaderState;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.TruncationGuard;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.LogView;
 import io.moldau.log.dir.LogDirs;
@@ -50,7 +52,7 @@ public final class Planted {
     }
 
     public static boolean anyProcess(Object eligibility, int brokerId, long brokerEpoch) {
-        return ((SimulatedNode.KnownBrokers) eligibility).isActive(brokerId);
+        return ((LeaderState.Eligibility) eligibility).isUp(brokerId);
     }
 
     public static long takeForGranted(Object leaderState) {
@@ -140,8 +142,8 @@ public final class Planted {
         return false;
     }
 
-    public static Object unguarded(Object replication, Object guard) {
-        return replication;
+    public static Object unguarded(Object replication) {
+        return TruncationGuard.NONE;
     }
 
     public static Optional<MetadataPosition> noPosition(Object storage, Path directory) {

@@ -177,10 +177,10 @@ enum PlantedBug {
                     "lacksFiles",
                     "hasItsFiles"),
             new Swap(
-                    "io/moldau/sim/SimulatedNode$Process",
+                    "io/moldau/broker/replica/FollowerAppends",
                     "",
                     "io/moldau/broker/replica/Replication",
-                    "withTruncationGuard",
+                    "truncations",
                     "unguarded")),
     /// A broker stores no metadata position, so it accepts any quorum, and deletes logs that are unknown there.
     UNKNOWN_LOGS_DELETED(

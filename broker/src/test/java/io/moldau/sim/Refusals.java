@@ -86,7 +86,7 @@ final class Refusals {
         var process = node.process();
         var broker = process == null ? null : process.broker();
         return stored.isNone() && broker != null
-                ? broker.loader().image().cluster().incarnation()
+                ? broker.cache().image().cluster().incarnation()
                 : stored.incarnation();
     }
 

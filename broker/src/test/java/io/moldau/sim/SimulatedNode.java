@@ -1,94 +1,39 @@
 package io.moldau.sim;
 
-import io.moldau.broker.api.data.DataApis;
-import io.moldau.broker.api.data.FetchSessions;
-import io.moldau.broker.api.data.ReadReplicas;
-import io.moldau.broker.api.group.GroupApis;
-import io.moldau.broker.api.transaction.TransactionApis;
-import io.moldau.broker.api.transaction.WriteTxnMarkersHandler;
-import io.moldau.broker.coordinator.group.GroupCoordinator;
-import io.moldau.broker.coordinator.group.GroupEvents;
-import io.moldau.broker.coordinator.group.GroupMetadataPublisher;
-import io.moldau.broker.coordinator.group.GroupRecordDecoder;
-import io.moldau.broker.coordinator.group.GroupSettings;
-import io.moldau.broker.coordinator.group.GroupShard;
-import io.moldau.broker.coordinator.group.GroupSurroundings;
-import io.moldau.broker.coordinator.group.OffsetsTopic;
-import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
-import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
-import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
-import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
-import io.moldau.broker.coordinator.runtime.KeyHash;
-import io.moldau.broker.coordinator.runtime.RecordDecoder;
-import io.moldau.broker.coordinator.transaction.ProducerIds;
-import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
-import io.moldau.broker.coordinator.transaction.TransactionCoordinatorConfig;
-import io.moldau.broker.coordinator.transaction.TransactionMetadataPublisher;
-import io.moldau.broker.coordinator.transaction.TransactionMetrics;
-import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
-import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.broker.BrokerAssembly;
+import io.moldau.broker.NodeAssembly;
+import io.moldau.broker.NodeServices;
+import io.moldau.broker.NodeView;
+import io.moldau.broker.api.controller.StoreCheck;
+import io.moldau.broker.component.Platform;
+import io.moldau.broker.component.Publishers;
+import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.LogLevels;
+import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
-import io.moldau.broker.lifecycle.BrokerRegistrar.BrokerTiming;
-import io.moldau.broker.lifecycle.DirectoryEvidence;
-import io.moldau.broker.lifecycle.PositionWriter;
-import io.moldau.broker.lifecycle.RegistrationGate;
+import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.SeenMetadata;
-import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
-import io.moldau.broker.replica.AlterPartitionSender;
-import io.moldau.broker.replica.DirectoryAssignments;
-import io.moldau.broker.replica.KeptRecords;
-import io.moldau.broker.replica.LeaderState;
-import io.moldau.broker.replica.LeaderlessReplicas;
-import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
-import io.moldau.broker.replica.Replication;
-import io.moldau.broker.replica.StrayLogs;
-import io.moldau.broker.replica.StrayReport;
-import io.moldau.broker.replica.TailCache;
-import io.moldau.broker.replica.fetch.FetcherSettings;
-import io.moldau.broker.replica.fetch.ReplicaFetchers;
 import io.moldau.broker.request.RequestRouter;
-import io.moldau.broker.transaction.CoordinatorQuestions;
-import io.moldau.broker.transaction.MarkerWriter;
-import io.moldau.broker.transaction.TransactionVerification;
+import io.moldau.broker.task.Closings;
+import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
-import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
-import io.moldau.common.memory.MemoryUse;
-import io.moldau.common.time.Timer;
-import io.moldau.log.LogMetrics;
-import io.moldau.log.clean.CleanerConfig;
-import io.moldau.log.dir.LogDirs;
-import io.moldau.log.dir.LogDirsConfig;
-import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.channel.LocalNodeToController;
 import io.moldau.metadata.channel.MetadataFetchService;
-import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.QuorumController;
 import io.moldau.metadata.controller.TopicConfigDescriber;
-import io.moldau.metadata.image.BrokerRegistration;
-import io.moldau.metadata.image.FeaturesImage;
-import io.moldau.metadata.image.TopicImage;
-import io.moldau.metadata.image.loader.MetadataLoader;
-import io.moldau.metadata.message.RegisterBrokerRequest;
-import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.quorum.SimulatedQuorum;
-import io.moldau.metadata.record.EndpointRecord;
-import io.moldau.metadata.record.FeatureRange;
-import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.wire.message.AddPartitionsToTxnRequestData;
-import io.moldau.wire.message.WriteTxnMarkersRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
-import io.moldau.wire.record.Compression;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -101,31 +46,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with a disk, and the processes of one node that run on it one after the other. Puts the parts of a node
-/// together as [io.moldau.broker.Node] does, with simulated threads, network, quorum and disk.
+/// A machine with a disk, and the processes of one node that run on it one after the other. Its broker is built by
+/// the assembly of a real node, on a platform of simulated threads, network and disk.
 final class SimulatedNode extends Machine {
 
     static final String LISTENER = "PLAINTEXT";
     static final Uuid CLUSTER = new Uuid(1, 2);
-    static final BrokerTiming TIMING = new BrokerTiming(400, 3_000, 600_000);
-
-    /// As new clusters of the reference have them.
-    private static final Map<String, Short> FEATURES = Map.of(
-            FeaturesImage.METADATA_VERSION, (short) 33,
-            FeaturesImage.ELIGIBLE_LEADER_REPLICAS, (short) 1,
-            FeaturesImage.TRANSACTION_VERSION, (short) 2);
-
-    private static final long MAX_LAG_MS = 1_500;
+    static final int PORT = 9092;
     static final Path DISK = Path.of("/disk");
     private static final Path DIRECTORY_ID = DISK.resolve("directory-id");
-    private static final int PORT = 9092;
-    private static final int REQUEST_TIMEOUT_MS = 2_000;
 
     private final SimulatedCluster cluster;
     private final Scenario scenario;
     private final SplittableRandom random;
     private final SimulatedStorage disk;
     private final int brokerId;
+    private final NodeConfig config;
+    private final SimulatedSettings settings;
     private String host;
     private @Nullable Process process;
 
@@ -143,6 +80,8 @@ final class SimulatedNode extends Machine {
         this.scenario = cluster.scenario();
         this.random = cluster.scheduler().split();
         this.disk = new SimulatedStorage(this, random.split());
+        this.config = SimulatedSettings.config(brokerId, scenario);
+        this.settings = new SimulatedSettings(config, scenario, random.split());
     }
 
     /// Null while no process runs.
@@ -179,6 +118,8 @@ final class SimulatedNode extends Machine {
     /// Stored in the directory, so a copy has the same id and a wiped disk gets a new one.
     private Uuid directoryId() throws IOException {
         if (!disk.exists(DIRECTORY_ID)) {
+            disk.createDirectories(DISK);
+            disk.syncDirectory(DISK.getRoot());
             disk.replace(DIRECTORY_ID, Uuid.random(random).toString().getBytes(StandardCharsets.UTF_8), true);
         }
         return Uuid.fromString(new String(disk.readAll(DIRECTORY_ID), StandardCharsets.UTF_8));
@@ -245,37 +186,9 @@ final class SimulatedNode extends Machine {
     }
 
     /// The broker part of a process.
-    record Broker(
-            Uuid incarnation,
-            LogDirs logDirs,
-            MetadataCache cache,
-            PartitionRegistry partitions,
-            BrokerRegistrar registrar,
-            MetadataLoader loader,
-            MetadataFetcher fetcher,
-            CoordinatorRuntime<GroupShard> groups,
-            TransactionCoordinator transactions,
-            ReplicaFetchers fetchers,
-            PositionWriter position,
-            RequestRouter router) {}
-
-    /// What a leader's node knows of other brokers.
-    record KnownBrokers(MetadataCache cache) implements LeaderState.Eligibility {
-        boolean isActive(int brokerId) {
-            BrokerRegistration broker = cache.image().cluster().broker(brokerId);
-            return broker != null && broker.isActive();
-        }
-
-        @Override
-        public boolean isEligible(int brokerId, long brokerEpoch) {
-            BrokerRegistration broker = cache.image().cluster().broker(brokerId);
-            return broker != null && broker.isActive() && broker.epoch() == brokerEpoch;
-        }
-
-        @Override
-        public boolean isStale(int brokerId, long brokerEpoch) {
-            BrokerRegistration broker = cache.image().cluster().broker(brokerId);
-            return broker != null && broker.epoch() > brokerEpoch;
+    record Broker(NodeView.Broker view, MetadataCache cache, BrokerRegistrar registrar, RequestRouter router) {
+        PartitionRegistry partitions() {
+            return view.partitions();
         }
     }
 
@@ -290,6 +203,7 @@ final class SimulatedNode extends Machine {
         private final @Nullable LocalController local;
         private final @Nullable Broker broker;
         private final Hazards hazards = new Hazards();
+        private final Closings closings = new Closings();
         private boolean stopping;
 
         Process() {
@@ -311,10 +225,10 @@ final class SimulatedNode extends Machine {
                 fetches = null;
                 local = null;
             }
-            broker = scenario.isBroker(brokerId) ? newBroker() : null;
-            if (broker != null) {
-                broker.fetcher().start();
-                broker.registrar().start();
+            try {
+                broker = scenario.isBroker(brokerId) ? newBroker() : null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
@@ -323,23 +237,23 @@ final class SimulatedNode extends Machine {
         }
 
         private QuorumController newController(SimulatedQuorum of) {
-            var settings = new ControllerSettings(
+            var ofController = new ControllerSettings(
                     1,
                     Scenario.REPLICAS,
                     true,
                     false,
                     Scenario.MIN_IN_SYNC,
                     scenario.forcing() == Scenario.Forcing.COMMITS,
-                    TIMING.sessionMs(),
+                    SimulatedSettings.SESSION_MS,
                     500,
                     new ControllerSettings.LeaderBalance(true, 4_000),
                     LISTENER,
-                    FEATURES,
+                    settings.controller().features(),
                     ControllerSettings.MutationWindow.DEFAULTS);
             return new QuorumController(
                     id(),
                     CLUSTER,
-                    settings,
+                    ofController,
                     of,
                     thread("controller"),
                     SimulatedNode.this,
@@ -353,34 +267,30 @@ final class SimulatedNode extends Machine {
                     hazards);
         }
 
-        private Broker newBroker() {
-            var budget = new MemoryBudget(256 << 20, 256 << 20);
-            LogDirs logDirs;
-            Uuid directoryId;
-            try {
-                // Made sound on this thread, not on threads of their own.
-                logDirs = LogDirs.open(
-                        List.of(DISK),
-                        disk,
-                        SimulatedNode.this,
-                        new LogDirsConfig(
-                                        1_000,
-                                        300_000,
-                                        5_000,
-                                        () -> 86_400_000,
-                                        600_000,
-                                        0,
-                                        3_600_000,
-                                        false,
-                                        random.split())
-                                .withMemory(budget, ProducerMemory.DEFAULT_MIN_IDLE_MS),
-                        LogMetrics.NONE);
-                logDirs.logs().forEach(log -> log.open());
-                directoryId = directoryId();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        private Broker newBroker() throws IOException {
+            var seen = SeenMetadata.read(disk, config.logDirs());
+            Platform platform = platform(seen);
+            var node = new NodeAssembly(
+                    config, settings, new ConfigResolver(config), platform, seen, LogLevels.FIXED, closings);
+            var directories =
+                    new NodeDirectories(CLUSTER, Map.of(DISK, directoryId()), Map.of(), cluster.scratch(id()));
+            var assembly = new BrokerAssembly(
+                    node,
+                    directories,
+                    meters(),
+                    () -> List.of(new Endpoint(LISTENER, LISTENER, host, PORT)),
+                    StoreCheck.NONE.judge(),
+                    () -> stopping);
+            RequestRouter router = assembly.router(RequestRouter.builder());
+            assembly.follow(new Publishers());
+            assembly.start();
+            if (Squeeze.isIn(cluster.seed())) {
+                squeeze(platform.memory());
             }
-            var seen = SeenMetadata.read(disk, List.of(DISK));
+            return new Broker(assembly.view(), node.context().cache(), assembly.registrar(), router);
+        }
+
+        private Platform platform(SeenMetadata seen) {
             var link = new ControllerLink(
                     cluster.network(),
                     SimulatedNode.this,
@@ -391,277 +301,46 @@ final class SimulatedNode extends Machine {
                 // How soon a broker finds the controller that refuses it depends on this.
                 link.pollBriefly();
             }
-            var timer = thread("timer").asTimer();
-            var background = SimulatedExecutor.pool(SimulatedNode.this, "background");
-            var cache = new MetadataCache(timer);
-            var memory = new HeapMemory();
-            Uuid incarnation = Uuid.random(random);
-            var evidence = new DirectoryEvidence(brokerId, incarnation, logDirs);
-            var registrar = new BrokerRegistrar(
-                    TIMING,
-                    link,
-                    brokerId,
-                    () -> {
-                        var request = registration(incarnation, directoryId, logDirs.previousBrokerEpoch()).toBuilder();
-                        evidence.addTo(request);
-                        return request.build();
-                    },
-                    thread("lifecycle"),
-                    SimulatedNode.this);
-            var alterPartition = new AlterPartitionSender(
-                    brokerId, registrar::brokerEpoch, link, SimulatedNode.this, timer, background, faults);
-            var partitions = new PartitionRegistry(
-                    brokerId,
-                    logDirs,
-                    cache::image,
+            return new Platform(
                     SimulatedNode.this,
-                    new TailCache(memory, 1 << 20, 1 << 16),
+                    random.split(),
+                    disk,
+                    new MemoryBudget(SimulatedSettings.MEMORY_BYTES, SimulatedSettings.MEMORY_BYTES),
+                    new HeapMemory(),
+                    thread("timer").asTimer(),
+                    new SimulatedTasks(SimulatedNode.this, random.split()),
+                    new SimulatedPeers(cluster, SimulatedNode.this),
+                    link,
+                    link,
                     faults,
-                    new Replication(
-                                    alterPartition,
-                                    background,
-                                    TimeUnit.MILLISECONDS.toNanos(MAX_LAG_MS),
-                                    new KnownBrokers(cache))
-                            .withTruncationGuard(new KeptRecords(logDirs, disk, hazards)));
-            var leaderless = new LeaderlessReplicas(partitions, logDirs, hazards, registrar::heartbeatNow);
-            var assignments = new DirectoryAssignments(
-                    partitions,
-                    Map.of(DISK, directoryId),
-                    registrar::brokerEpoch,
-                    link,
-                    SimulatedNode.this,
-                    timer,
-                    background,
-                    faults);
-            var position = new PositionWriter(seen, disk, List.of(DISK), background);
-            registrar.keepTryingWhile(hazards::awaitsOperator);
-            registrar.addToHeartbeats(evidence::addTo);
-            registrar.addToHeartbeats(leaderless::addTo);
-            var fetchers = new ReplicaFetchers(
-                    partitions,
-                    registrar::brokerEpoch,
-                    (_, leaderHost, _) ->
-                            new SimulatedEndpoint(cluster, SimulatedNode.this, cluster.nodeOf(leaderHost)),
-                    new HungUpBrokers(cache::image, SimulatedNode.this),
-                    new FetcherSettings(1, 1 << 20, 10 << 20, 500, 1_000, 3_000, 1, LISTENER),
-                    SimulatedNode.this,
-                    timer,
-                    background,
-                    faults);
-            var runtime = new CoordinatorRuntime<>(
-                    OffsetsTopic.NAME,
-                    partition -> new GroupShard(
-                            Scenario.GROUPS,
-                            random.split(),
-                            new GroupSurroundings(
-                                    cache::image, GroupSettings.fixed(45_000, 5_000, 1_000), GroupEvents.NONE),
-                            new CoordinatorMemory(budget, MemoryUse.GROUPS),
-                            new CoordinatorMemory(budget, MemoryUse.OFFSETS)),
-                    coordinators(partitions, new GroupRecordDecoder(), timer, background));
-            var requests = new SimulatedBrokerRequests(cluster, SimulatedNode.this, cache::image);
-            var verification = new TransactionVerification(
-                    new CoordinatorQuestions(
-                            requests,
-                            transactionalId -> transactionCoordinator(cache, transactionalId),
-                            SimulatedNode.this,
-                            timer,
-                            background,
-                            new CoordinatorQuestions.Patience(20, 100, REQUEST_TIMEOUT_MS)),
-                    partitions,
-                    () -> true);
-            var groups = new GroupCoordinator(
-                    runtime, cache::image, SimulatedNode.this, background, verification, Scenario.GROUP_PARTITIONS);
-            var markers = new MarkerWriter(
-                    partitions,
-                    OffsetsTopic.NAME,
-                    groups::endTransaction,
-                    SimulatedNode.this,
-                    timer,
-                    background,
-                    REQUEST_TIMEOUT_MS);
-            requests.local(
-                    ApiKey.WRITE_TXN_MARKERS,
-                    (request, version, reply) -> markers.write((WriteTxnMarkersRequestData) request, reply::accept));
-            var transactions = new TransactionCoordinator(
-                    TransactionCoordinatorConfig.DEFAULTS,
-                    new TransactionCoordinator.Services(
-                            coordinators(partitions, new TransactionRecordDecoder(), timer, background),
-                            new ProducerIds(brokerId, registrar::brokerEpoch, link),
-                            requests,
-                            cache::image,
-                            TransactionMetrics.NONE,
-                            REQUEST_TIMEOUT_MS,
-                            Scenario.TRANSACTION_PARTITIONS),
-                    new CoordinatorMemory(budget, MemoryUse.TRANSACTIONS));
-            requests.local(
-                    ApiKey.ADD_PARTITIONS_TO_TXN,
-                    (request, version, reply) -> transactions.addPartitions(
-                            (AddPartitionsToTxnRequestData) request, version, reply::accept));
-            var loaderThread = thread("metadata loader");
-            var loader = new MetadataLoader(
-                    loaderThread,
-                    SimulatedNode.this,
-                    faults,
-                    List.of(
-                            cache,
-                            new RegistrationGate(
-                                    brokerId,
-                                    incarnation,
-                                    List.of(
-                                            evidence,
-                                            new StrayLogs(brokerId, logDirs, seen::isCoveredBy),
-                                            new PartitionChangesPublisher(
-                                                    partitions, (image, topic) -> scenario.settings(topic)),
-                                            assignments,
-                                            fetchers,
-                                            leaderless,
-                                            new GroupMetadataPublisher(brokerId, groups),
-                                            new TransactionMetadataPublisher(brokerId, transactions),
-                                            position)),
-                            registrar,
-                            cache.notifier()));
-            var fetcher = new MetadataFetcher(
-                    brokerId,
-                    CLUSTER,
-                    directoryId,
-                    link,
-                    loader,
-                    cluster.scratch(id()),
-                    loaderThread,
-                    SimulatedNode.this,
-                    seen::position,
                     hazards);
-            var routes = RequestRouter.builder();
-            DataApis.register(
-                    routes,
-                    new DataApis.Services(
-                            partitions,
-                            new FetchSessions(1000, random.split()),
-                            background,
-                            memory,
-                            SimulatedNode.this,
-                            1 << 20,
-                            ReadReplicas.LEADER_ONLY,
-                            verification));
-            routes.on(ApiKey.WRITE_TXN_MARKERS, WriteTxnMarkersRequestData.class, new WriteTxnMarkersHandler(markers));
-            GroupApis.register(routes, groups, groups::delete, cache::image);
-            TransactionApis.register(
-                    routes,
-                    transactions,
-                    cache::image,
-                    group -> new TopicPartition(OffsetsTopic.NAME, groups.partitionFor(group)));
-            var strays = new StrayReport(logDirs, hazards);
-            thread("maintenance")
-                    .scheduleWithFixedDelay(
-                            () -> {
-                                logDirs.runMaintenance(milliseconds());
-                                strays.refresh();
-                            },
-                            500,
-                            500,
-                            TimeUnit.MILLISECONDS);
-            if (Squeeze.isIn(cluster.seed())) {
-                var squeeze = new Squeeze(budget, random.split());
-                squeeze.next(true);
-                var _ = thread("squeeze")
-                        .scheduleWithFixedDelay(
-                                () -> squeeze.next(
-                                        cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(scenario.faultSeconds())),
-                                300,
-                                300,
-                                TimeUnit.MILLISECONDS);
-            }
-            if (scenario.compacts()) {
-                compact(logDirs);
-            }
-            thread("follower checks")
-                    .scheduleWithFixedDelay(
-                            partitions::checkFollowers, MAX_LAG_MS / 2, MAX_LAG_MS / 2, TimeUnit.MILLISECONDS);
-            return new Broker(
-                    incarnation,
-                    logDirs,
-                    cache,
-                    partitions,
-                    registrar,
-                    loader,
-                    fetcher,
-                    runtime,
-                    transactions,
-                    fetchers,
-                    position,
-                    routes.build());
         }
 
-        /// In small memory at times, and given up in the middle at times.
-        private void compact(LogDirs logDirs) {
-            var chance = random.split();
-            var cleaner = logDirs.cleaner();
-            thread("cleaner")
+        private NodeServices.Meters meters() {
+            var none = NodeServices.Meters.NONE;
+            return new NodeServices.Meters(
+                    none.requests(),
+                    new LogEvents(cluster, SimulatedNode.this),
+                    none.quorum(),
+                    none.controller(),
+                    none.coordinators(),
+                    none.groups(),
+                    none.transactions(),
+                    none.replicas(),
+                    none.logins(),
+                    none.clients());
+        }
+
+        private void squeeze(MemoryBudget budget) {
+            var squeeze = new Squeeze(budget, random.split());
+            squeeze.next(true);
+            var _ = thread("squeeze")
                     .scheduleWithFixedDelay(
-                            () -> {
-                                var memory = new CleanerConfig(chance.nextBoolean() ? 200 : 1 << 20, 0.9, 32 << 10);
-                                if (cleaner.cleanNext(memory, bytes -> chance.nextInt(8) > 0)) {
-                                    cluster.log().note(SimulatedNode.this, "compacted", "");
-                                }
-                                if (!cleaner.uncleanable().isEmpty()) {
-                                    cluster.fail(name() + " cannot compact " + cleaner.uncleanable(), null);
-                                }
-                            },
+                            () -> squeeze.next(
+                                    cluster.scheduler().now() < TimeUnit.SECONDS.toNanos(scenario.faultSeconds())),
                             300,
                             300,
                             TimeUnit.MILLISECONDS);
-        }
-
-        private static int transactionCoordinator(MetadataCache cache, String transactionalId) {
-            TopicImage topic = cache.image().topics().topic(TransactionsTopic.NAME);
-            PartitionRegistration registration = topic == null
-                    ? null
-                    : topic.partition(KeyHash.partitionFor(
-                            transactionalId, topic.partitions().size()));
-            return registration == null ? PartitionRegistration.NO_LEADER : registration.leader();
-        }
-
-        private CoordinatorRuntime.Services coordinators(
-                PartitionRegistry partitions, RecordDecoder decoder, Timer timer, SimulatedExecutor background) {
-            return new CoordinatorRuntime.Services(
-                    new PartitionCoordinatorLog(partitions),
-                    decoder,
-                    SimulatedNode.this,
-                    timer,
-                    background,
-                    faults,
-                    CoordinatorMetrics.NONE,
-                    Compression.NONE,
-                    1_000_000,
-                    4_096,
-                    5_000);
-        }
-
-        private RegisterBrokerRequest registration(Uuid incarnation, Uuid directoryId, long previousBrokerEpoch) {
-            return RegisterBrokerRequest.newBuilder()
-                    .setClusterId(MetadataRecords.id(CLUSTER))
-                    .setBrokerId(brokerId)
-                    .setIncarnationId(MetadataRecords.id(incarnation))
-                    .addLogDirs(MetadataRecords.id(directoryId))
-                    .setPreviousBrokerEpoch(previousBrokerEpoch)
-                    .addEndpoints(EndpointRecord.newBuilder()
-                            .setListener(LISTENER)
-                            .setSecurityProtocol(LISTENER)
-                            .setHost(host)
-                            .setPort(PORT))
-                    .addFeatures(FeatureRange.newBuilder()
-                            .setName(FeaturesImage.METADATA_VERSION)
-                            .setMinLevel(1)
-                            .setMaxLevel(33))
-                    .addFeatures(FeatureRange.newBuilder()
-                            .setName(FeaturesImage.ELIGIBLE_LEADER_REPLICAS)
-                            .setMinLevel(0)
-                            .setMaxLevel(1))
-                    .addFeatures(FeatureRange.newBuilder()
-                            .setName(FeaturesImage.TRANSACTION_VERSION)
-                            .setMinLevel(0)
-                            .setMaxLevel(2))
-                    .build();
         }
 
         Hazards hazards() {
@@ -725,14 +404,8 @@ final class SimulatedNode extends Machine {
                 stopped(this);
                 return;
             }
-            var parts = broker;
-            parts.registrar().shutDown(true).thenRun(() -> {
-                parts.position().close();
-                parts.groups().close();
-                parts.transactions().close();
-                parts.fetchers().close();
-                parts.partitions().close();
-                parts.logDirs().close(parts.registrar().brokerEpoch());
+            broker.registrar().shutDown(true).thenRun(() -> {
+                closings.close();
                 closeController();
                 stopped(this);
             });

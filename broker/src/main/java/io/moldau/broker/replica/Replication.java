@@ -50,11 +50,6 @@ public record Replication(
                 TruncationGuard.NONE);
     }
 
-    public Replication withTruncationGuard(TruncationGuard guard) {
-        return new Replication(
-                isrProposals, background, flushers, maxLagNanos, eligibility, leaderThrottle, followerThrottle, guard);
-    }
-
     /// Without throttles and without threads for each directory.
     public Replication(IsrProposals isrProposals, Executor background, long maxLagNanos, Eligibility eligibility) {
         this(

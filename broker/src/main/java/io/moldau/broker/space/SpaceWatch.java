@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,12 +42,14 @@ public final class SpaceWatch implements AutoCloseable {
     /// @param spaces of every directory the node writes to
     /// @param logs all logs in them
     /// @param full hears which of the directories the controller is to take for full, whenever that changes
+    /// @param thread ended by [#close]
     public SpaceWatch(
             List<DirectorySpace> spaces,
             Supplier<Collection<PartitionLog>> logs,
             Supplier<MarkSettings> settings,
             Consumer<Set<Path>> full,
             Time time,
+            ScheduledExecutorService thread,
             FaultHandler faults) {
         this.spaces = List.copyOf(spaces);
         this.logs = logs;
@@ -56,8 +57,7 @@ public final class SpaceWatch implements AutoCloseable {
         this.full = full;
         this.time = time;
         this.faults = faults;
-        this.thread = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().name("moldau-space-", 0).daemon(true).factory());
+        this.thread = thread;
     }
 
     /// Looks once, and from now on by itself.

@@ -90,7 +90,8 @@ public final class LogDirs implements AutoCloseable {
         this.maintenance = new LogMaintenance(this, config, environment.time(), environment.producerMemory());
         this.cleaner = new LogCleaner(this, environment.time(), environment.metrics());
         this.scrubber = new LogScrubber(this, environment.time(), environment.metrics(), environment.random());
-        this.recovery = new LogRecovery(Map.of(), 1, environment.time(), environment.metrics());
+        this.recovery =
+                new LogRecovery(Map.of(), 1, RecoveryRunner.onThreads(), environment.time(), environment.metrics());
         this.runMarks = new RunMarks(storage, List.of());
         this.strayFolders = new StrayFolders(storage, environment.time());
         this.moves = new LogDirMoves(new Directories(), environment);
@@ -147,6 +148,19 @@ public final class LogDirs implements AutoCloseable {
             LogDirsConfig config,
             LogMetrics metrics)
             throws IOException {
+        return openAtOnce(directories, failures, storage, time, config, metrics, RecoveryRunner.onThreads());
+    }
+
+    /// The same, with recovery run by `runner`.
+    public static LogDirs openAtOnce(
+            List<Path> directories,
+            Map<Path, IOException> failures,
+            LogStorage storage,
+            Time time,
+            LogDirsConfig config,
+            LogMetrics metrics,
+            RecoveryRunner runner)
+            throws IOException {
         var environment = new LogEnvironment(
                 storage,
                 time,
@@ -184,7 +198,7 @@ public final class LogDirs implements AutoCloseable {
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
         dirs.resumeMoves();
-        dirs.recovery = dirs.beginRecovery();
+        dirs.recovery = dirs.beginRecovery(runner);
         return dirs;
     }
 
@@ -299,7 +313,7 @@ public final class LogDirs implements AutoCloseable {
         }
     }
 
-    private LogRecovery beginRecovery() {
+    private LogRecovery beginRecovery(RecoveryRunner runner) {
         var inDoubt = new LinkedHashMap<LogDirectory, List<PartitionLog>>();
         for (var directory : directories) {
             inDoubt.put(
@@ -308,7 +322,8 @@ public final class LogDirs implements AutoCloseable {
                             .filter(log -> log.isInDoubt() || lacksFolder(log))
                             .toList());
         }
-        var begun = new LogRecovery(inDoubt, config.recoveryThreads(), environment.time(), environment.metrics());
+        var begun =
+                new LogRecovery(inDoubt, config.recoveryThreads(), runner, environment.time(), environment.metrics());
         begun.start();
         return begun;
     }

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +49,7 @@ public final class LogRecovery {
 
     private final Map<LogDirectory, List<PartitionLog>> inDoubt;
     private final int threadsPerDirectory;
+    private final RecoveryRunner runner;
     private final Time time;
     private final LogMetrics metrics;
     private final Set<TopicPartition> pending = ConcurrentHashMap.newKeySet();
@@ -58,16 +58,21 @@ public final class LogRecovery {
     private volatile boolean stopped;
 
     // Guarded by this.
-    private final List<Thread> threads = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
     private long bytes;
     private long bytesLeft;
     private long reportedNanos;
     private boolean saidDone;
 
-    LogRecovery(Map<LogDirectory, List<PartitionLog>> inDoubt, int threadsPerDirectory, Time time, LogMetrics metrics) {
+    LogRecovery(
+            Map<LogDirectory, List<PartitionLog>> inDoubt,
+            int threadsPerDirectory,
+            RecoveryRunner runner,
+            Time time,
+            LogMetrics metrics) {
         this.inDoubt = inDoubt;
         this.threadsPerDirectory = threadsPerDirectory;
+        this.runner = runner;
         this.time = time;
         this.metrics = metrics;
         inDoubt.values().forEach(some -> some.forEach(log -> pending.add(log.topicPartition())));
@@ -83,16 +88,15 @@ public final class LogRecovery {
         }
         inDoubt.forEach((directory, some) -> {
             if (!some.isEmpty()) {
-                begin("log-recovery", () -> recover(directory, some));
+                runner.start(() -> {
+                    plan(directory, some);
+                    return false;
+                });
             }
         });
     }
 
-    private synchronized void begin(String name, Runnable task) {
-        threads.add(Thread.ofPlatform().name(name).daemon(true).start(task));
-    }
-
-    private void recover(LogDirectory directory, List<PartitionLog> some) {
+    private void plan(LogDirectory directory, List<PartitionLog> some) {
         var doubtful = new ArrayList<Doubtful>(some.size());
         try {
             for (var log : some) {
@@ -106,10 +110,9 @@ public final class LogRecovery {
                 .thenComparingLong(Doubtful::bytes));
         planned(doubtful.stream().mapToLong(Doubtful::bytes).sum());
         var queue = new ConcurrentLinkedQueue<>(doubtful);
-        for (int i = 1; i < Math.min(threadsPerDirectory, some.size()); i++) {
-            begin("log-recovery", () -> recoverAll(directory, queue));
+        for (int i = 0; i < Math.clamp(threadsPerDirectory, 1, some.size()); i++) {
+            runner.start(() -> recoverNext(directory, queue));
         }
-        recoverAll(directory, queue);
     }
 
     /// Groups and transactions stand still without their coordinators.
@@ -117,23 +120,27 @@ public final class LogRecovery {
         return log.topicPartition().topic().startsWith("__");
     }
 
-    private void recoverAll(LogDirectory directory, Queue<Doubtful> queue) {
-        for (var next = queue.poll(); next != null && !stopped; next = queue.poll()) {
-            try {
-                next.log().open();
-            } catch (StorageException e) {
-                giveUp(directory, List.of(next.log()));
-            } catch (ApiException e) {
-                // One that is refused has said so.
-                if (next.log().refusal() == null) {
-                    LOG.error(
-                            "A log cannot be used partition={} reason={}",
-                            next.log().topicPartition(),
-                            e.getMessage());
-                }
-            }
-            done(next);
+    /// @return whether there was a log to recover
+    private boolean recoverNext(LogDirectory directory, Queue<Doubtful> queue) {
+        var next = queue.poll();
+        if (next == null || stopped) {
+            return false;
         }
+        try {
+            next.log().open();
+        } catch (StorageException e) {
+            giveUp(directory, List.of(next.log()));
+        } catch (ApiException e) {
+            // One that is refused has said so.
+            if (next.log().refusal() == null) {
+                LOG.error(
+                        "A log cannot be used partition={} reason={}",
+                        next.log().topicPartition(),
+                        e.getMessage());
+            }
+        }
+        done(next);
+        return true;
     }
 
     /// The directory has failed and has said so; its logs are as sound as they will get.
@@ -215,23 +222,12 @@ public final class LogRecovery {
     /// Waits until it is done or stopped.
     void await() {
         try {
-            for (var thread = nextAlive(); thread != null; thread = nextAlive()) {
-                thread.join();
-            }
+            runner.await();
         } catch (InterruptedException e) {
             // What is left stays in doubt.
             stopped = true;
             Thread.currentThread().interrupt();
         }
-    }
-
-    private synchronized @Nullable Thread nextAlive() {
-        for (var thread : threads) {
-            if (thread.isAlive() && thread != Thread.currentThread()) {
-                return thread;
-            }
-        }
-        return null;
     }
 
     boolean isStopped() {

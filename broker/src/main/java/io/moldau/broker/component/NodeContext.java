@@ -1,0 +1,66 @@
+package io.moldau.broker.component;
+
+import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.settings.BrokerSettings;
+import io.moldau.broker.task.BackgroundTasks;
+import io.moldau.broker.task.Closings;
+import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
+/// What every component is given. Thread-safe.
+///
+/// @param resolver resolves the settings that can change while the node runs
+/// @param closings takes what a component opens; what was opened last is closed first
+import io.moldau.metadata.image.MetadataImage;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+
+public record NodeContext(
+        NodeConfig config,
+        BrokerSettings settings,
+        ConfigResolver resolver,
+        Platform platform,
+        MetadataCache cache,
+        Closings closings) {
+    public int nodeId() {
+        return config.nodeId();
+    }
+
+    /// What the node knows of the cluster now.
+    public MetadataImage image() {
+        return cache.image();
+    }
+
+    /// Empty if there is none.
+    public String interBrokerListener() {
+        return Objects.requireNonNullElse(config.interBrokerListener(), "");
+    }
+
+    public Time time() {
+        return platform.time();
+    }
+
+    public Timer timer() {
+        return platform.timer();
+    }
+
+    public BackgroundTasks tasks() {
+        return platform.tasks();
+    }
+
+    public FaultHandler faults() {
+        return platform.faults();
+    }
+
+    public Hazards hazards() {
+        return platform.hazards();
+    }
+
+    /// The shared threads that may wait for the disk.
+    public Executor background() {
+        return platform.tasks().background();
+    }
+}

@@ -1,0 +1,54 @@
+package io.moldau.broker.component.maintenance;
+
+import io.moldau.broker.component.Component;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.LogKeys;
+import io.moldau.broker.config.MoldauKeys;
+import io.moldau.broker.config.NetworkKeys;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.replica.StrayReport;
+/// The upkeep of a broker's logs: flushes, checkpoints, retention, compaction and scrub.
+import io.moldau.broker.scrub.ReplicaRecords;
+import io.moldau.broker.scrub.ScrubTask;
+import io.moldau.log.dir.LogDirs;
+
+public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Component {
+    private static final long INTERVAL_MS = 500;
+
+    @Override
+    public void start() {
+        var cleaners = node.closings()
+                .opened(
+                        "log cleaner",
+                        new Cleaners(
+                                logs.cleaner(),
+                                () -> node.settings()
+                                        .cleaner(node.resolver(), node.image().configs()),
+                                node.time(),
+                                node.tasks()));
+        var strays = new StrayReport(logs, node.hazards());
+        node.tasks().every(INTERVAL_MS, "maintenance of the logs", () -> {
+            logs.runMaintenance(node.time().milliseconds());
+            strays.refresh();
+            if (node.config().get(LogKeys.LOG_CLEANER_ENABLE)) {
+                cleaners.adjust();
+            }
+        });
+        node.closings().add("log scrub", node.tasks().start("log-scrub", "the check of the logs", scrub()));
+    }
+
+    private ScrubTask scrub() {
+        NodeConfig config = node.config();
+        return new ScrubTask(
+                logs.scrubber(),
+                new ReplicaRecords(
+                        node.nodeId(),
+                        node.interBrokerListener(),
+                        node.platform().brokers(),
+                        node::image,
+                        config.get(NetworkKeys.REQUEST_TIMEOUT_MS)),
+                new ScrubTask.Settings(
+                        config.get(MoldauKeys.SCRUB_BYTES_PER_SECOND), config.get(MoldauKeys.SCRUB_INTERVAL_MS)),
+                node.time());
+    }
+}

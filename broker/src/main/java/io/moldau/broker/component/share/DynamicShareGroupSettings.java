@@ -1,0 +1,65 @@
+package io.moldau.broker.component.share;
+
+import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.GroupConfigKeys;
+import io.moldau.broker.config.MoldauKeys;
+import io.moldau.broker.share.ShareGroupSettings;
+import io.moldau.common.config.ConfigKey;
+import io.moldau.metadata.image.MetadataImage;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/// Settings of share groups out of the metadata as it is now. Thread-safe.
+record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage> image) implements ShareGroupSettings {
+
+    private static final String BY_DURATION = "by_duration:";
+
+    @Override
+    public OffsetReset offsetReset(String groupId) {
+        String text = ofGroup(GroupConfigKeys.SHARE_AUTO_OFFSET_RESET, groupId);
+        return switch (text) {
+            case "earliest" -> new OffsetReset.Earliest();
+            case "latest" -> new OffsetReset.Latest();
+            default -> new OffsetReset.ByDuration(Duration.parse(text.substring(BY_DURATION.length())));
+        };
+    }
+
+    @Override
+    public int recordLockDurationMs(String groupId) {
+        return inEffect(GroupConfigKeys.SHARE_RECORD_LOCK_DURATION_MS, groupId);
+    }
+
+    @Override
+    public int deliveryCountLimit(String groupId) {
+        return inEffect(GroupConfigKeys.SHARE_DELIVERY_COUNT_LIMIT, groupId);
+    }
+
+    @Override
+    public int partitionMaxRecordLocks(String groupId) {
+        return inEffect(GroupConfigKeys.SHARE_PARTITION_MAX_RECORD_LOCKS, groupId);
+    }
+
+    @Override
+    public boolean isReadCommitted(String groupId) {
+        return ofGroup(GroupConfigKeys.SHARE_ISOLATION_LEVEL, groupId).equals("read_committed");
+    }
+
+    @Override
+    public boolean isRenewAllowed(String groupId) {
+        return ofGroup(GroupConfigKeys.SHARE_RENEW_ACKNOWLEDGE_ENABLE, groupId);
+    }
+
+    @Override
+    public boolean isDeliveryCountStrict() {
+        return resolver.ofBroker(
+                MoldauKeys.SHARE_STRICT_DELIVERY_COUNT, image.get().configs());
+    }
+
+    private int inEffect(ConfigKey<Integer> key, String groupId) {
+        return resolver.ofGroup(key, groupId, image.get().configs());
+    }
+
+    private <T> T ofGroup(ConfigKey<T> key, String groupId) {
+        return resolver.ofGroupAlone(key, groupId, image.get().configs());
+    }
+}

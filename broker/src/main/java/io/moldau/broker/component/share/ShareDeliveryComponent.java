@@ -1,0 +1,72 @@
+package io.moldau.broker.component.share;
+
+import io.moldau.broker.api.data.DataApis;
+import io.moldau.broker.component.Component;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.GroupKeys;
+import io.moldau.broker.peer.PeerBrokerRequests;
+import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.share.DeadLetterTopic;
+import io.moldau.broker.share.ShareCounters;
+import io.moldau.broker.share.ShareGroupSettings;
+import io.moldau.broker.share.ShareGroupState;
+import io.moldau.broker.share.SharePartition;
+import io.moldau.broker.share.SharePartitions;
+import io.moldau.broker.share.ShareSessions;
+import io.moldau.common.memory.MemoryUse;
+
+/// What a broker does for share groups as the leader of partitions, put together.
+public final class ShareDeliveryComponent implements Component {
+
+    /// No broker has it, so that requests to this one take the way of all others.
+    private static final int NOBODY = -1;
+
+    private final DataApis.Services data;
+    private final ShareGroupSettings settings;
+    private final ShareSessions sessions;
+
+    /// @param state what the groups remember
+    public ShareDeliveryComponent(NodeContext node, DataApis.Services data, ShareGroupState state) {
+        this.data = data;
+        this.settings = new DynamicShareGroupSettings(node.resolver(), node::image);
+        PeerBrokerRequests producer = node.closings()
+                .opened(
+                        "connections for dead letters",
+                        new PeerBrokerRequests(
+                                NOBODY,
+                                node.interBrokerListener(),
+                                node.platform().brokers(),
+                                node::image));
+        var counters = new ShareCounters();
+        DeadLetterTopic letters = new DeadLetterTopic(new DeadLetterTopic.Services(
+                producer,
+                node::image,
+                new DynamicDeadLetterSettings(node.resolver(), node::image),
+                new DeadLetterTopics(node.platform().controller(), node.cache())::create,
+                counters,
+                node.time(),
+                node.timer(),
+                node.background()));
+        SharePartitions partitions = node.closings()
+                .opened(
+                        "share partitions",
+                        new SharePartitions(new SharePartition.Services(
+                                state, settings, letters, counters, node.time(), node.timer(), node.background())));
+        this.sessions = node.closings()
+                .opened(
+                        "share sessions",
+                        new ShareSessions(
+                                node.config().get(GroupKeys.GROUP_SHARE_MAX_SHARE_SESSIONS),
+                                partitions,
+                                node.platform().memory().share(MemoryUse.SESSIONS)));
+    }
+
+    public ShareSessions sessions() {
+        return sessions;
+    }
+
+    @Override
+    public void addRoutes(RequestRouter.Builder routes) {
+        DataApis.registerShare(routes, data, new DataApis.ShareServices(sessions, settings));
+    }
+}

@@ -1,0 +1,47 @@
+package io.moldau.broker.component.storage;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.space.SpaceWatch;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.space.DirectorySpace;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Watches how much room there is in the directories that a node writes to. Any thread may ask which they are.
+public final class SpaceWatches {
+    private final NodeContext node;
+    private final List<DirectorySpace> spaces = new CopyOnWriteArrayList<>();
+
+    public SpaceWatches(NodeContext node) {
+        this.node = node;
+    }
+
+    /// @param logs that live in these directories
+    /// @param full told which of them are full whenever that changes
+    public void watch(List<DirectorySpace> watched, Supplier<Collection<PartitionLog>> logs, Consumer<Set<Path>> full) {
+        spaces.addAll(watched);
+        node.closings()
+                .opened(
+                        "watch over free space",
+                        new SpaceWatch(
+                                watched,
+                                logs,
+                                () -> node.settings()
+                                        .spaceMarks(
+                                                node.resolver(), node.image().configs()),
+                                full,
+                                node.time(),
+                                node.tasks().scheduler("space"),
+                                node.faults()))
+                .start();
+    }
+
+    public List<DirectorySpace> all() {
+        return List.copyOf(spaces);
+    }
+}

@@ -1,0 +1,68 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.TopicPartition;
+/// What the metadata says of the brokers that followers run on.
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderState.Eligibility {
+    private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Override
+    public LeaderState.Eligibility of(TopicPartition partition) {
+        return new Followers(this, partition);
+    }
+
+    @Override
+    public boolean isEligible(int brokerId, long brokerEpoch) {
+        BrokerRegistration broker = image.get().cluster().broker(brokerId);
+        return broker != null && broker.isActive() && broker.epoch() == brokerEpoch;
+    }
+
+    @Override
+    public boolean isStale(int brokerId, long brokerEpoch) {
+        BrokerRegistration broker = image.get().cluster().broker(brokerId);
+        return broker != null && broker.epoch() > brokerEpoch;
+    }
+
+    @Override
+    public boolean isUp(int brokerId) {
+        BrokerRegistration broker = image.get().cluster().broker(brokerId);
+        return broker != null && !broker.fenced();
+    }
+
+    /// One whose disk is full may never get on, and every write with acks=all would wait for it.
+    private record Followers(FollowerBrokers brokers, TopicPartition partition) implements LeaderState.Eligibility {
+
+        @Override
+        public boolean isEligible(int brokerId, long brokerEpoch) {
+            return brokers.isEligible(brokerId, brokerEpoch);
+        }
+
+        @Override
+        public boolean isStale(int brokerId, long brokerEpoch) {
+            return brokers.isStale(brokerId, brokerEpoch);
+        }
+
+        @Override
+        public boolean isUp(int brokerId) {
+            return brokers.isUp(brokerId);
+        }
+
+        @Override
+        public long lagLimitNanos(int brokerId, long maxLagNanos) {
+            MetadataImage now = brokers.image().get();
+            BrokerRegistration broker = now.cluster().broker(brokerId);
+            if (broker == null || broker.fullLogDirs().isEmpty()) {
+                return maxLagNanos;
+            }
+            PartitionRegistration registration = now.topics().partition(partition);
+            return registration == null || broker.hasRoom(registration.directory(brokerId))
+                    ? maxLagNanos
+                    : Math.min(maxLagNanos, LAG_WITHOUT_ROOM_NANOS);
+        }
+    }
+}

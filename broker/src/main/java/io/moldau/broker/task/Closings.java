@@ -1,0 +1,55 @@
+package io.moldau.broker.task;
+
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What there is to undo when a node stops, or when its start fails half-way: what was begun last is ended first.
+///
+/// Any thread may add something.
+public final class Closings implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Closings.class);
+
+    private static final int SECONDS_TO_END = 5;
+
+    private record Closing(String what, AutoCloseable action) {}
+
+    private final Deque<Closing> closings = new ConcurrentLinkedDeque<>();
+
+    /// Has a part closed.
+    public <T extends AutoCloseable> T opened(String what, T part) {
+        add(what, part);
+        return part;
+    }
+
+    public void add(String what, AutoCloseable action) {
+        closings.addFirst(new Closing(what, action));
+    }
+
+    /// Has the threads finish what they are at, for a moment, and end.
+    public void addExecutor(String what, ExecutorService executor) {
+        add(what, () -> {
+            executor.shutdown();
+            if (!executor.awaitTermination(SECONDS_TO_END, TimeUnit.SECONDS)) {
+                executor.shutdownNow();
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        Closing closing;
+        while ((closing = closings.pollFirst()) != null) {
+            try {
+                closing.action().close();
+            } catch (Exception e) {
+                // The rest must be closed all the same, above all the logs.
+                LOG.error("closing failed part=\"{}\"", closing.what(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.moldau.sim;
+
+import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.MoldauKeys;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.coordinator.group.GroupCoordinatorConfig;
+import io.moldau.broker.replica.TopicSettings;
+/// The settings of a simulated node: short times, so that much happens, and sizes below what an operator may set.
+import io.moldau.broker.settings.BrokerSettings;
+import io.moldau.broker.settings.CleanerSettings;
+import io.moldau.log.clean.CleanerConfig;
+import io.moldau.metadata.image.ConfigurationsImage;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+final class SimulatedSettings extends BrokerSettings {
+    static final long MEMORY_BYTES = 256 << 20;
+    static final int SESSION_MS = 3_000;
+
+    private final Scenario scenario;
+    private final SplittableRandom random;
+
+    SimulatedSettings(NodeConfig config, Scenario scenario, SplittableRandom random) {
+        super(config, MEMORY_BYTES);
+        this.scenario = scenario;
+        this.random = random;
+    }
+
+    /// Always those of a broker: controllers are made without a listener.
+    static NodeConfig config(int nodeId, Scenario scenario) {
+        return NodeConfig.fromProperties(Map.ofEntries(
+                set("node.id", nodeId),
+                set("process.roles", "broker"),
+                set("listeners", SimulatedNode.LISTENER + "://node-" + nodeId + ":" + SimulatedNode.PORT),
+                set("controller.listener.names", "CONTROLLER"),
+                set("controller.quorum.bootstrap.servers", "node-0:9093"),
+                set("moldau.allow.anonymous.listeners", SimulatedNode.LISTENER),
+                set("log.dirs", SimulatedNode.DISK),
+                set("broker.heartbeat.interval.ms", 400),
+                set("broker.session.timeout.ms", SESSION_MS),
+                set("initial.broker.registration.timeout.ms", 600_000),
+                set("request.timeout.ms", 2_000),
+                set("replica.lag.time.max.ms", 1_500),
+                set("replica.socket.timeout.ms", 3_000),
+                set("replica.high.watermark.checkpoint.interval.ms", 1_000),
+                set("log.flush.offset.checkpoint.interval.ms", 5_000),
+                set("offsets.topic.num.partitions", Scenario.GROUP_PARTITIONS),
+                set("offsets.load.buffer.size", 4_096),
+                set("transaction.state.log.num.partitions", Scenario.TRANSACTION_PARTITIONS),
+                set("transaction.state.log.load.buffer.size", 4_096),
+                set(MoldauKeys.TAIL_CACHE_BYTES.name(), 1 << 20),
+                set(MoldauKeys.TAIL_CACHE_PARTITION_BYTES.name(), 1 << 16),
+                set(MoldauKeys.SCRUB_INTERVAL_MS.name(), 10_000),
+                set(MoldauKeys.STORAGE_RESERVE_BYTES.name(), 0)));
+    }
+
+    private static Map.Entry<String, String> set(String key, Object value) {
+        return Map.entry(key, value.toString());
+    }
+
+    @Override
+    public TopicSettings topic(ConfigResolver resolver, String topic, ConfigurationsImage configs) {
+        return scenario.settings(topic);
+    }
+
+    @Override
+    public GroupCoordinatorConfig groups() {
+        return Scenario.GROUPS;
+    }
+
+    /// At times with memory for a few keys only.
+    @Override
+    public CleanerSettings cleaner(ConfigResolver resolver, ConfigurationsImage configs) {
+        var memory = new CleanerConfig(random.nextBoolean() ? 200 : 1 << 20, 0.9, 32 << 10);
+        return new CleanerSettings(scenario.compacts() ? 1 : 0, 300, Double.MAX_VALUE, memory);
+    }
+}

@@ -1,0 +1,32 @@
+package io.moldau.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+/// The simulator tests the broker that a real node runs, not a copy of it.
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Test;
+
+class SimulatorArchitectureTest {
+    @Test
+    void theSimulatedNodeConstructsNoBrokerService() {
+        var node = new ClassFileImporter().importClasses(SimulatedNode.class, SimulatedNode.Process.class);
+
+        var constructed = node.stream()
+                .flatMap(type -> type.getConstructorCallsFromSelf().stream())
+                .map(call -> call.getTargetOwner())
+                .filter(type -> type.getPackageName().startsWith("io.moldau.broker"))
+                .map(type -> type.getSimpleName());
+
+        assertThat(constructed)
+                .as("the assemblies and their arguments")
+                .containsOnly(
+                        "NodeAssembly",
+                        "BrokerAssembly",
+                        "Platform",
+                        "Closings",
+                        "ConfigResolver",
+                        "NodeDirectories",
+                        "Meters",
+                        "Publishers");
+    }
+}
