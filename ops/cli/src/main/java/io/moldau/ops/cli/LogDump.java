@@ -63,7 +63,12 @@ final class LogDump {
     /// A partition's folder.
     void folder(Path folder) throws IOException {
         List<String> names = storage.list(folder);
-        put("partition", "folder", folder, "topicId", PartitionMetadataFile.read(storage, folder));
+        put(
+                "partition",
+                "folder",
+                folder,
+                "topicId",
+                Objects.toString(PartitionMetadataFile.read(storage, folder), null));
         if (names.contains(LeaderEpochCheckpoint.FILE_NAME)) {
             file(folder.resolve(LeaderEpochCheckpoint.FILE_NAME));
         }

@@ -2,6 +2,7 @@ package io.moldau.ops.json;
 
 import io.moldau.ops.text.PlainText;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ public final class Json {
             case null -> text.append("null");
             case CharSequence it -> string(it);
             case Enum<?> it -> string(it.toString());
+            case Path it -> string(it.toString());
             case Boolean it -> text.append(it);
             case Integer it -> text.append(it);
             case Long it -> text.append(it);
