@@ -72,6 +72,7 @@
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
+    <japicmp.version>0.27.0</japicmp.version>
     <gson.version>2.13.2</gson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -128,6 +129,7 @@
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
     </dependencies>

@@ -12,6 +12,9 @@
     <dependency><groupId>io.moldau</groupId><artifactId>ops</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-image</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>wire-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-testcontainers</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <!-- Kubernetes' schema as classes that check; of what else these classes bring nothing is called. -->

@@ -2,12 +2,8 @@ package io.moldau.ops.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.common.time.SystemTime;
 import io.moldau.testing.Checkout;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,14 +19,7 @@ class CommandsDocumentTest {
 
     private static final Path FILE = Checkout.file("ops/docs/cli.md");
 
-    private final CommandLine root = Tool.commands(new ToolContext(
-            new PrintWriter(new StringWriter()),
-            new PrintWriter(new StringWriter()),
-            InputStream.nullInputStream(),
-            new SystemTime(),
-            _ -> new FakeCluster(),
-            new KafkaClients(new FakeMachine()),
-            new FakeMachine()));
+    private final CommandLine root = Commands.root();
 
     @Test
     void theDocumentIsUpToDate() throws IOException {

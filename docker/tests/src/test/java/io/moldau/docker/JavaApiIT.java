@@ -1,0 +1,97 @@
+package io.moldau.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// japicmp compares the Java API with that of each release. This module is the first to see all of it.
+/// `-Dmoldau.api.store=COMMIT` stores the present API as a release.
+class JavaApiIT {
+
+    private static final Path RELEASES = Checkout.DOCKER.resolve("tests/src/test/api");
+    private static final List<String> CLASS_PATH =
+            List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
+
+    @TempDir
+    private static Path folder;
+
+    private static List<Path> ourJars;
+    private static Path current;
+
+    @BeforeAll
+    static void readTheBuild() throws IOException {
+        ourJars = CLASS_PATH.stream()
+                .map(Path::of)
+                .filter(entry -> entry.toString().matches(".*(?<!-tests)\\.jar"))
+                .toList();
+        current = ApiStubs.write(ourJars, folder.resolve("current.jar"));
+        String release = System.getProperty("moldau.api.store");
+        if (release != null) {
+            Files.copy(current, RELEASES.resolve(release + ".jar"));
+        }
+    }
+
+    static List<Path> releases() throws IOException {
+        try (var files = Files.list(RELEASES)) {
+            return files.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void programsWrittenAgainstAReleaseStillCompileAndLink(Path release) {
+        assertThat(breaks(release, current))
+                .as("changes that break the API of %s; keep the old member and deprecate it", release.getFileName())
+                .isEmpty();
+    }
+
+    @Test
+    void aRemovedClassIsReported() throws IOException {
+        var withoutTheLog = ourJars.stream()
+                .filter(jar -> !jar.getFileName().toString().startsWith("log-"))
+                .toList();
+
+        assertThat(breaks(current, ApiStubs.write(withoutTheLog, folder.resolve("reduced.jar"))))
+                .anyMatch(change -> change.startsWith("io.moldau.log.PartitionLog:") && change.contains("REMOVED"));
+    }
+
+    private static List<String> breaks(Path older, Path newer) {
+        var options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setNoAnnotations(true);
+        options.getClassPathEntries().addAll(CLASS_PATH);
+        List<String> breaks = new ArrayList<>();
+        for (JApiClass type : new JarArchiveComparator(options)
+                .compare(new JApiCmpArchive(older.toFile(), "old"), new JApiCmpArchive(newer.toFile(), "new"))) {
+            Stream.of(
+                            List.of(type, type.getSuperclass()),
+                            type.getInterfaces(),
+                            type.getConstructors(),
+                            type.getMethods(),
+                            type.getFields())
+                    .<JApiCompatibility>flatMap(List::stream)
+                    .forEach(part -> part.getCompatibilityChanges().stream()
+                            .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+                            .forEach(change ->
+                                    breaks.add(type.getFullyQualifiedName() + ": " + change.getType() + " " + part)));
+        }
+        return breaks;
+    }
+}

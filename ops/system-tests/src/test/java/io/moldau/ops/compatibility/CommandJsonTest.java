@@ -1,0 +1,152 @@
+package io.moldau.ops.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.moldau.broker.TestNode;
+import io.moldau.ops.cli.Tool;
+import io.moldau.testing.Await;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the commands with `--json` against one node, and compares the fields that they print with the released ones.
+class CommandJsonTest {
+
+    private final Set<String> fields = new HashSet<>();
+    private String bootstrap = "";
+
+    @Test
+    void noFieldDisappears(@TempDir Path data) throws Exception {
+        try (var node = TestNode.start(
+                data,
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:ANONYMOUS",
+                "offsets.topic.num.partitions",
+                "1",
+                "transaction.state.log.num.partitions",
+                "1",
+                "group.initial.rebalance.delay.ms",
+                "0")) {
+            bootstrap = node.bootstrapServers();
+            topics();
+            groups();
+            transactions();
+            access();
+            ask("brokers", "");
+            ask("quorum status", "");
+            ask("explain broker", "1");
+            ask("doctor", "");
+            ask("bench", "produce -n 10 -w 0");
+            run(
+                    "log dump",
+                    "--records " + node.node().config().logDirs().getFirst().resolve("orders-0"));
+            ask("topics delete", "orders");
+        }
+        run("explain error", "NOT_ENOUGH_REPLICAS");
+        run("check-config", "-o num.partitions=3");
+
+        ReleasedNames.check("command-json", fields);
+    }
+
+    private void topics() throws IOException {
+        ask("topics create", "orders -c retention.ms=86400000");
+        ask("produce", "orders -k : -H source=test");
+        ask("consume", "orders -e");
+        ask("topics list", "");
+        ask("topics describe", "orders");
+        ask("explain partition", "orders-0");
+        ask("configs set", "topic orders segment.ms=100000");
+        ask("configs show", "topic orders");
+        ask("configs unset", "topic orders segment.ms");
+        ask("topics alter", "orders -p 2");
+    }
+
+    private void groups() throws IOException {
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrap, "group.id", "readers", "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of("orders"));
+            Await.whileTrue(() -> consumer.poll(Duration.ofMillis(100)).isEmpty());
+            consumer.commitSync();
+            ask("groups list", "");
+            ask("groups describe", "readers");
+            ask("explain group", "readers");
+        }
+        ask("groups reset-offsets", "readers --all-topics --to-earliest");
+        ask("groups delete", "readers");
+    }
+
+    private void transactions() throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap, "transactional.id", "pay"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
+            ask("explain transaction", "");
+            ask("explain transaction", "pay");
+            producer.commitTransaction();
+        }
+    }
+
+    private void access() throws IOException {
+        ask("acls add", "User:alice --allow read --topic orders");
+        ask("acls list", "");
+        ask("acls remove", "User:alice --topic orders");
+        ask("users add", "alice");
+        ask("users list", "");
+        ask("users remove", "alice");
+    }
+
+    private void ask(String command, String arguments) throws IOException {
+        run(command, arguments + " -b " + bootstrap);
+    }
+
+    private void run(String command, String arguments) throws IOException {
+        var out = new StringWriter();
+        var error = new StringWriter();
+        int status = Tool.run(
+                new ByteArrayInputStream("key:a value\n".getBytes(UTF_8)),
+                new PrintWriter(out, true),
+                new PrintWriter(error, true),
+                (command + " " + arguments + " --json").split(" +", -1));
+        // The doctor may find a problem with the machine.
+        assertThat(status).as("%s: %s%s", command, out, error).isIn(0, command.equals("doctor") ? 1 : 0);
+        try (var values = new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(out.toString())) {
+            values.forEachRemaining(value -> addFields(command + " ", value));
+        }
+    }
+
+    private void addFields(String prefix, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(element -> addFields(prefix + "[]", element));
+        }
+        for (var field : value.properties()) {
+            fields.add(prefix + "." + field.getKey());
+            // Which optional fields a finding has depends on the machine, so all findings share one entry.
+            boolean findings = Set.of("findings", "because").contains(field.getKey());
+            addFields(findings ? "finding " : prefix + "." + field.getKey(), field.getValue());
+        }
+    }
+}
