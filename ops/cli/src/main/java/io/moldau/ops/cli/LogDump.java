@@ -68,7 +68,7 @@ final class LogDump {
                 "folder",
                 folder,
                 "topicId",
-                Objects.toString(PartitionMetadataFile.read(storage, folder), null));
+                PartitionMetadataFile.read(storage, folder).toString());
         if (names.contains(LeaderEpochCheckpoint.FILE_NAME)) {
             file(folder.resolve(LeaderEpochCheckpoint.FILE_NAME));
         }
