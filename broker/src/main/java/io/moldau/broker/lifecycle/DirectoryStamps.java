@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,7 +79,7 @@ public final class DirectoryStamps implements MetadataPublisher, AutoCloseable {
 
     private synchronized void write() {
         MoldauVersion level = finalized;
-        for (Path directory : stamps.keySet()) {
+        for (Path directory : List.copyOf(stamps.keySet())) {
             if (closed || of(directory).isAtLeast(level)) {
                 continue;
             }

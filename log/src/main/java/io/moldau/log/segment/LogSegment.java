@@ -5,36 +5,22 @@ import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
-import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// One segment: a file of record batches that begins at a base offset, with its offset, time and transaction
-/// index.
+/// One segment: a file of record batches that begins at a base offset, with its [SegmentIndexes], which a
+/// [SegmentIndexer] keeps true to the file.
 ///
 /// Appending, truncating and writing indexes happen under the log's append lock. Looking up and reading happen
 /// on any thread, without a lock, below an end the caller knows from the log's published state. The file stays
 /// readable as long as somebody [#retain]s it, also after retention has deleted the segment.
 public final class LogSegment {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogSegment.class);
-    private static final int SAVE_AT_ENTRIES = 1024;
-    // While entries cannot be written, the index gets sparser beyond this many.
-    private static final int MAX_UNSAVED_ENTRIES = 4096;
     private static final int LARGEST_HEAP_WRITE = 1 << 20;
-    private static final int LOOKUP_CHUNK = 4096;
-    // For an index that is built again long after the setting it was made with.
-    private static final int DEFAULT_INTERVAL = 4096;
-    private static final int REBUILD_ABOVE = 1 << 20;
-    private static final long NOT_PEEKED = Long.MIN_VALUE;
 
     /// What an entry of the offset index says: a batch with that last offset begins at that byte.
     public record IndexEntry(int position, long lastOffset) {}
@@ -42,30 +28,14 @@ public final class LogSegment {
     private final long baseOffset;
     private final LogStorage storage;
     private final LogFile file;
-    private final SparseIndex offsetIndex;
-    private final SparseIndex timeIndex;
-    private final TransactionIndex transactionIndex;
+    private final SegmentIndexes indexes;
+    private final SegmentIndexer indexer;
     private final CheckedRegions checkedRegions;
     private final long createdMs;
     private volatile Path directory;
     private volatile String suffix;
 
     private volatile int size;
-    private volatile long maxTimestamp = -1;
-    private volatile long offsetOfMaxTimestamp;
-    private volatile boolean indexesLoaded;
-    private long firstBatchTimestamp = -1;
-    private int bytesSinceIndexEntry;
-    // Calls of limitUnsavedEntries until it tries again; 0 unless its last write failed.
-    private int saveBackoff;
-    private int lastBatchPosition = -1;
-    // The checksum of the batch that was appended last, and where that begins; -1 if it is not known.
-    private int appendedCrc;
-    private int appendedPosition = -1;
-    // Behind the last batch that is in the indexes.
-    private long nextOffset;
-    // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
-    private volatile long peekedMaxTimestamp = NOT_PEEKED;
 
     // One reference is the log's own.
     private final AtomicInteger references = new AtomicInteger(1);
@@ -86,16 +56,9 @@ public final class LogSegment {
         this.file = file;
         this.size = size;
         this.createdMs = nowMs;
-        this.offsetOfMaxTimestamp = baseOffset;
-        this.nextOffset = baseOffset;
-        this.offsetIndex = SparseIndex.ofOffsets(
-                storage, SegmentFiles.path(directory, baseOffset, SegmentFiles.OFFSET_INDEX + suffix));
-        this.timeIndex = SparseIndex.ofTimes(
-                storage, SegmentFiles.path(directory, baseOffset, SegmentFiles.TIME_INDEX + suffix));
-        this.transactionIndex = new TransactionIndex(
-                storage, SegmentFiles.path(directory, baseOffset, SegmentFiles.TRANSACTION_INDEX + suffix));
+        this.indexes = new SegmentIndexes(storage, directory, baseOffset, suffix);
+        this.indexer = new SegmentIndexer(this, indexes, baseOffset, fresh);
         this.checkedRegions = new CheckedRegions(size);
-        this.indexesLoaded = fresh;
     }
 
     /// Makes a new, empty segment.
@@ -152,8 +115,14 @@ public final class LogSegment {
         return SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG + suffix);
     }
 
+    /// The indexes, loaded.
+    public SegmentIndexes indexes() throws IOException {
+        indexer.ensureIndexes();
+        return indexes;
+    }
+
     public TransactionIndex transactionIndex() {
-        return transactionIndex;
+        return indexes.transactions;
     }
 
     /// Which bytes readers may have without another check.
@@ -191,9 +160,7 @@ public final class LogSegment {
     public void release() {
         if (references.decrementAndGet() == 0) {
             try {
-                offsetIndex.close();
-                timeIndex.close();
-                transactionIndex.close();
+                indexes.close();
                 file.close();
             } catch (IOException e) {
                 // Nothing was written through these since the last force that counted, so nothing is lost by it.
@@ -239,9 +206,7 @@ public final class LogSegment {
     /// The directory was renamed.
     public void movedTo(Path newDirectory) {
         directory = newDirectory;
-        offsetIndex.movedTo(SegmentFiles.path(newDirectory, baseOffset, SegmentFiles.OFFSET_INDEX + suffix));
-        timeIndex.movedTo(SegmentFiles.path(newDirectory, baseOffset, SegmentFiles.TIME_INDEX + suffix));
-        transactionIndex.movedTo(SegmentFiles.path(newDirectory, baseOffset, SegmentFiles.TRANSACTION_INDEX + suffix));
+        indexes.movedTo(newDirectory, suffix);
     }
 
     // ---- writing
@@ -282,51 +247,13 @@ public final class LogSegment {
     ///
     /// @param position where in the file it begins
     public void index(RecordBatch batch, int position, int indexIntervalBytes) {
-        index(
-                batch.baseOffset(),
-                batch.lastOffset(),
-                batch.maxTimestamp(),
-                position,
-                batch.sizeInBytes(),
-                indexIntervalBytes);
-        appendedCrc = (int) batch.crc();
-        appendedPosition = position;
+        indexer.index(batch, position, indexIntervalBytes);
     }
 
     /// The same with what is needed of the batch.
     public void index(
             long firstOffset, long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
-        if (position == 0) {
-            firstBatchTimestamp = timestamp;
-        }
-        lastBatchPosition = position;
-        appendedPosition = -1;
-        if (timestamp > maxTimestamp) {
-            offsetOfMaxTimestamp = lastOffset;
-            maxTimestamp = timestamp;
-        }
-        boolean due = bytesSinceIndexEntry > indexIntervalBytes
-                && (saveBackoff == 0 || offsetIndex.unsaved() < MAX_UNSAVED_ENTRIES);
-        if (due || firstOffset > nextOffset) {
-            // No checksum covers a batch's offset. Behind others their end vouches for it; behind a hole these entries.
-            offsetIndex.append(relative(lastOffset), position);
-            appendTimeEntry();
-        }
-        nextOffset = lastOffset + 1;
-        if (due) {
-            bytesSinceIndexEntry = 0;
-        }
-        bytesSinceIndexEntry += sizeInBytes;
-    }
-
-    private void appendTimeEntry() {
-        if (maxTimestamp > timeIndex.lastKey()) {
-            timeIndex.append(maxTimestamp, relative(offsetOfMaxTimestamp));
-        }
-    }
-
-    private int relative(long offset) {
-        return (int) (offset - baseOffset);
+        indexer.index(firstOffset, lastOffset, timestamp, position, sizeInBytes, indexIntervalBytes);
     }
 
     /// Makes what was written visible.
@@ -335,7 +262,7 @@ public final class LogSegment {
     }
 
     public void addAborted(CompletedTransaction aborted, long lastStableOffset) throws IOException {
-        transactionIndex.append(aborted, lastStableOffset);
+        indexes.transactions.append(aborted, lastStableOffset);
     }
 
     /// Whether an offset can still be written relative to the base offset.
@@ -344,74 +271,51 @@ public final class LogSegment {
     }
 
     public int offsetIndexSizeInBytes() {
-        return offsetIndex.sizeInBytes();
+        return indexes.offsets.sizeInBytes();
     }
 
     public int timeIndexSizeInBytes() {
-        return timeIndex.sizeInBytes();
+        return indexes.times.sizeInBytes();
     }
 
     /// The maximum timestamp of the first batch, -1 if there is none.
     public long firstBatchTimestamp() {
-        return firstBatchTimestamp;
+        return indexer.firstBatchTimestamp();
     }
 
     /// Opens the index files, so that who still reads this segment does not open those of another one under their
     /// names.
     public void holdIndexes() throws IOException {
-        ensureIndexes();
-        transactionIndex.load();
-        offsetIndex.hold();
-        timeIndex.hold();
+        indexes().hold();
     }
 
     /// Makes the indexes in the files complete. The last time entry says what the maximum is.
     public void writeIndexes() throws IOException {
-        ensureIndexes();
-        offsetIndex.write();
-        timeIndex.write();
+        indexes().write();
     }
 
     /// Writes the index entries, without fsync, once many are unsaved. A full disk or a lack of descriptors only
     /// postpones that. To be called after [#index].
     public void limitUnsavedEntries() throws IOException {
-        if (saveBackoff > 0) {
-            saveBackoff--;
-        }
-        if (saveBackoff > 0 || offsetIndex.unsaved() < SAVE_AT_ENTRIES) {
-            return;
-        }
-        try {
-            // Times first: loading trusts the time index up to the last entry of the offset index.
-            timeIndex.write();
-            offsetIndex.write();
-        } catch (IOException e) {
-            if (!DiskException.isFull(e) && !OutOfDescriptorsException.isCauseOf(e)) {
-                throw e;
-            }
-            saveBackoff = SAVE_AT_ENTRIES;
-            LOG.debug("Index entries stay in memory for now file={} reason={}", path(), e.toString());
-        }
+        indexer.limitUnsavedEntries();
     }
 
     /// Whether the indexes hold memory that [#writeIndexes] would give back.
     public boolean hasLargeIndexes() {
-        return offsetIndex.isLarge();
+        return indexes.offsets.isLarge();
     }
 
     /// The segment will not be written to any more.
     public void becomeInactive() throws IOException {
-        appendTimeEntry();
+        indexer.appendTimeEntry();
         writeIndexes();
-        offsetIndex.releaseMemory();
-        timeIndex.releaseMemory();
-        transactionIndex.releaseMemory();
+        indexes.releaseMemory();
     }
 
     /// Completes the index files, for a segment that another start will open to write to it again.
     public void finish() throws IOException {
-        ensureIndexes();
-        appendTimeEntry();
+        indexer.ensureIndexes();
+        indexer.appendTimeEntry();
         writeIndexes();
         force();
     }
@@ -419,16 +323,14 @@ public final class LogSegment {
     /// Makes everything written so far durable. Called without the append lock; appends may go on meanwhile.
     public void force() throws IOException {
         file.force();
-        offsetIndex.force();
-        timeIndex.force();
-        transactionIndex.force();
+        indexes.force();
     }
 
     /// Cuts the segment before the batch that holds `offset`.
     ///
     /// @return how many bytes were cut
     public int truncateTo(long offset, ByteBuffer scratch) throws IOException {
-        ensureIndexes();
+        indexer.ensureIndexes();
         int position = positionOf(offset, size, scratch);
         if (position < 0) {
             return 0;
@@ -439,233 +341,40 @@ public final class LogSegment {
     }
 
     private void truncateToPosition(int position, long endOffset, ByteBuffer scratch) throws IOException {
-        offsetIndex.truncateToValuesBelow(position);
-        timeIndex.truncateToValuesBelow(relative(endOffset));
-        transactionIndex.truncateTo(endOffset);
+        indexes.truncate(position, endOffset);
         cutAt(position);
-        restoreAppendState(size, scratch);
+        indexer.restoreAppendState(size, scratch);
     }
 
     // ---- indexes of a segment that was there before
 
-    private void ensureIndexes() throws IOException {
-        if (!indexesLoaded) {
-            loadIndexes(ByteBuffer.allocate(LOOKUP_CHUNK));
-        }
-    }
-
     /// Loads the index files; missing or damaged ones are built again from the data.
     ///
     /// @return whether they had to be built
-    public synchronized boolean loadIndexes(ByteBuffer scratch) throws IOException {
-        if (indexesLoaded) {
-            return false;
-        }
-        boolean rebuilt = readOrRebuildIndexes(Long.MAX_VALUE, scratch);
-        if (!rebuilt) {
-            restoreAppendState(size, scratch);
-        }
-        indexesLoaded = true;
-        return rebuilt;
+    public boolean loadIndexes(ByteBuffer scratch) throws IOException {
+        return indexer.loadIndexes(scratch);
     }
 
     /// Loads them for look-ups up to this offset, and leaves the batches behind it unread. [#rewindIndexes] or
     /// [#beginRebuild] must follow before anything is entered.
-    public synchronized void loadIndexesUpTo(long offset, ByteBuffer scratch) throws IOException {
-        if (!indexesLoaded) {
-            readOrRebuildIndexes(offset, scratch);
-            indexesLoaded = true;
-        }
-    }
-
-    /// @return whether they were built, of the batches that begin before the offset
-    private boolean readOrRebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
-        boolean readable = readIndexes();
-        boolean rebuild = !readable;
-        if (!rebuild && offsetIndex.count() > 0) {
-            // The last entry must lead to the batch it speaks of, else the file belongs to another one.
-            var header = new BatchHeader(file, scratch);
-            rebuild = !header.moveTo(offsetIndex.lastValue(), size)
-                    || !isWithin(header, baseOffset + offsetIndex.lastKey())
-                            && (!isOneBitOff(header)
-                                    || followsOn(header.position(), header.baseOffset())
-                                    || isTimed(header.lastOffset(), header.maxTimestamp()));
-        }
-        if (!rebuild && timeIndex.count() > 0) {
-            rebuild = fitOf(new SparseIndex.Entry(timeIndex.lastKey(), timeIndex.lastValue()), scratch) == Fit.OTHER;
-        }
-        if (!rebuild && offsetIndex.count() == 0 && size > REBUILD_ABOVE) {
-            // Right, and slow for as long as the segment lives.
-            rebuild = true;
-        }
-        if (rebuild && !rebuildIndexes(offset, scratch) && readable) {
-            // It is the records that are damaged: what the files say of them is the better word.
-            rebuild = !readIndexes();
-        }
-        if (rebuild) {
-            offsetIndex.write();
-            timeIndex.write();
-        }
-        return rebuild;
-    }
-
-    private static boolean isWithin(BatchHeader header, long offset) {
-        return header.baseOffset() <= offset && offset <= header.lastOffset();
+    public void loadIndexesUpTo(long offset, ByteBuffer scratch) throws IOException {
+        indexer.loadIndexesUpTo(offset, scratch);
     }
 
     /// Whether the time index speaks of a batch with this last offset and greatest timestamp. It bears witness where
     /// the batch and the offset index contradict each other.
     public boolean isInTimeIndex(long lastOffset, long timestamp) throws IOException {
-        ensureIndexes();
-        return isTimed(lastOffset, timestamp);
-    }
-
-    private boolean isTimed(long lastOffset, long timestamp) throws IOException {
-        var entry = timeIndex.floorEntry(timestamp);
-        return entry != null && entry.key() == timestamp && entry.value() == lastOffset - baseOffset;
-    }
-
-    /// Whether one flipped bit makes the difference between the last entry and its batch. It may be in either, so
-    /// both stay for a reader's check to find.
-    private boolean isOneBitOff(BatchHeader header) {
-        long span = header.lastOffset() - header.baseOffset();
-        return Long.bitCount(header.baseOffset() ^ (baseOffset + offsetIndex.lastKey() - span)) == 1
-                || Long.bitCount((header.lastOffset() - baseOffset) ^ offsetIndex.lastKey()) == 1;
-    }
-
-    /// Whether the batches before that position end where the offset begins, and so vouch for it.
-    private boolean followsOn(int position, long offset) throws IOException {
-        var header = new BatchHeader(file, ByteBuffer.allocate(LOOKUP_CHUNK));
-        long next = baseOffset;
-        int at = 0;
-        while (at < position && header.moveTo(at, size)) {
-            next = header.lastOffset() + 1;
-            at = header.nextPosition();
-        }
-        return at == position && next == offset;
-    }
-
-    private boolean readIndexes() throws IOException {
-        return offsetIndex.load(Math.max(size - 1, 0)) && timeIndex.load(Integer.MAX_VALUE);
-    }
-
-    /// What became of a batch that an index speaks of.
-    private enum Fit {
-        SAME,
-        /// The entry is damaged, or belongs to another segment.
-        OTHER,
-        /// The batch is damaged.
-        DAMAGED
-    }
-
-    /// Whether the batch that a time entry leads to has that timestamp. Whoever believed one that is wrong would delete
-    /// records too early or pass over some.
-    private Fit fitOf(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
-        long offset = baseOffset + entry.value();
-        var header = new BatchHeader(file, scratch);
-        int position;
-        if (indexesLoaded) {
-            position = offsetIndex.floor(entry.value(), 0);
-        } else {
-            var near = offsetIndex.peekFloor(entry.value());
-            position = near == null ? 0 : near.value();
-        }
-        if (!header.moveTo(position, size) || header.baseOffset() < baseOffset || header.baseOffset() > offset) {
-            position = 0;
-        }
-        while (header.moveTo(position, size)) {
-            if (header.lastOffset() >= offset) {
-                if (header.baseOffset() <= offset && header.maxTimestamp() == entry.key()) {
-                    return Fit.SAME;
-                }
-                return isCrcValid(header) ? Fit.OTHER : Fit.DAMAGED;
-            }
-            position = header.nextPosition();
-        }
-        return position == size ? Fit.OTHER : Fit.DAMAGED;
-    }
-
-    private boolean isCrcValid(BatchHeader header) throws IOException {
-        try {
-            var payload = new FilePayload(file::read, header.position(), header.sizeInBytes());
-            var batch = FilePayload.header(file::read, header.position());
-            return batch.crc() == batch.computeCrc(payload);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-    }
-
-    /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other
-    private boolean rebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
-        clearIndexes();
-        var header = new BatchHeader(file, scratch);
-        int position = 0;
-        long next = baseOffset;
-        while (next != offset
-                && header.moveTo(position, size)
-                && header.baseOffset() >= next
-                && canHold(header.lastOffset())) {
-            index(
-                    header.baseOffset(),
-                    header.lastOffset(),
-                    header.maxTimestamp(),
-                    position,
-                    header.sizeInBytes(),
-                    DEFAULT_INTERVAL);
-            position = header.nextPosition();
-            next = header.lastOffset() + 1;
-        }
-        appendTimeEntry();
-        return next == offset || position == size;
+        return indexes().isTimed(lastOffset, timestamp);
     }
 
     /// Empties the indexes before [#index] is called for every batch again.
     public void beginRebuild() {
-        clearIndexes();
-        indexesLoaded = true;
-    }
-
-    private void clearIndexes() {
-        offsetIndex.reset();
-        timeIndex.reset();
-        maxTimestamp = -1;
-        offsetOfMaxTimestamp = baseOffset;
-        firstBatchTimestamp = -1;
-        bytesSinceIndexEntry = 0;
-        lastBatchPosition = -1;
-        nextOffset = baseOffset;
+        indexer.beginRebuild();
     }
 
     /// Forgets the aborted transactions, which will be added again.
     public void resetTransactionIndex() throws IOException {
-        transactionIndex.reset();
-    }
-
-    // Takes the maximum timestamp from the time index, and what the index does not cover from the batches.
-    private void restoreAppendState(int end, ByteBuffer scratch) throws IOException {
-        maxTimestamp = timeIndex.lastKey();
-        offsetOfMaxTimestamp = timeIndex.count() == 0 ? baseOffset : baseOffset + timeIndex.lastValue();
-        firstBatchTimestamp = -1;
-        var header = new BatchHeader(file, scratch);
-        if (header.moveTo(0, end)) {
-            firstBatchTimestamp = header.maxTimestamp();
-        }
-        int indexed = offsetIndex.count() == 0 ? 0 : offsetIndex.lastValue();
-        // Without a time entry either no record has a time or the entries were lost: look at all batches.
-        int position = timeIndex.count() == 0 ? 0 : indexed;
-        bytesSinceIndexEntry = 0;
-        lastBatchPosition = -1;
-        nextOffset = baseOffset;
-        while (header.moveTo(position, end)) {
-            lastBatchPosition = position;
-            nextOffset = header.lastOffset() + 1;
-            if (header.maxTimestamp() > maxTimestamp) {
-                maxTimestamp = header.maxTimestamp();
-                offsetOfMaxTimestamp = header.lastOffset();
-            }
-            bytesSinceIndexEntry += position >= indexed ? header.sizeInBytes() : 0;
-            position = header.nextPosition();
-        }
+        indexes.transactions.reset();
     }
 
     // ---- recovery
@@ -682,8 +391,8 @@ public final class LogSegment {
     /// Where the batches begin that the index on disk does not lead to: recovery need not look at headers before
     /// it.
     public int lastIndexedPosition() throws IOException {
-        ensureIndexes();
-        return offsetIndex.count() == 0 ? 0 : offsetIndex.lastValue();
+        indexer.ensureIndexes();
+        return indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
     }
 
     /// Forgets what the indexes say of batches at or behind `position`, which will be entered again with
@@ -691,11 +400,8 @@ public final class LogSegment {
     ///
     /// @param offset where the batch at that position begins
     public void rewindIndexes(int position, long offset, ByteBuffer scratch) throws IOException {
-        ensureIndexes();
-        offsetIndex.truncateToValuesBelow(position);
-        timeIndex.truncateToValuesBelow((int) Math.min(offset - baseOffset, Integer.MAX_VALUE));
-        transactionIndex.truncateTo(offset);
-        restoreAppendState(position, scratch);
+        indexes().truncate(position, offset);
+        indexer.restoreAppendState(position, scratch);
     }
 
     // ---- looking up
@@ -710,8 +416,7 @@ public final class LogSegment {
 
     /// The same for who goes on to look at that batch: the header stands there afterwards.
     public int positionOf(long offset, int end, BatchHeader header) throws IOException {
-        ensureIndexes();
-        int from = offset < baseOffset ? 0 : offsetIndex.floor(offset - baseOffset, 0);
+        int from = indexes().positionAtOrBefore(offset);
         int position = from;
         if (from > 0
                 && (!header.moveTo(from, end) || header.baseOffset() > offset || header.baseOffset() < baseOffset)) {
@@ -747,7 +452,7 @@ public final class LogSegment {
     /// file does not end with a whole batch.
     public long endOffsetIfWhole(ByteBuffer scratch) throws IOException {
         var header = new BatchHeader(file, scratch);
-        var last = offsetIndex.peekLast();
+        var last = indexes.offsets.peekLast();
         int position = 0;
         if (last != null
                 && header.moveTo(last.value(), size)
@@ -768,15 +473,12 @@ public final class LogSegment {
 
     /// Where the last batch begins, -1 if there is none. Of the segment that is written to.
     public int lastBatchPosition() {
-        return lastBatchPosition;
+        return indexer.lastBatchPosition();
     }
 
     /// The checksum of the batch at [#lastBatchPosition], 0 if there is none.
     public int lastBatchCrc(ByteBuffer scratch) throws IOException {
-        if (lastBatchPosition < 0) {
-            return 0;
-        }
-        return lastBatchPosition == appendedPosition ? appendedCrc : crcAt(lastBatchPosition, scratch);
+        return indexer.lastBatchCrc(scratch);
     }
 
     /// The checksum in the header of the batch at `position`, 0 if none begins there.
@@ -787,14 +489,12 @@ public final class LogSegment {
 
     /// The last entry of the offset index whose batch does not end behind `offset`, null if there is none.
     public @Nullable IndexEntry entryAtOrBefore(long offset) throws IOException {
-        ensureIndexes();
-        return offset < baseOffset ? null : entry(offsetIndex.floorEntry(offset - baseOffset));
+        return indexes().entryAtOrBefore(offset);
     }
 
     /// The first entry of the offset index that leads behind `position`, null if there is none.
     public @Nullable IndexEntry firstEntryBehind(int position) throws IOException {
-        ensureIndexes();
-        return entry(offsetIndex.firstEntryWithValueAbove(position));
+        return indexes().firstEntryBehind(position);
     }
 
     /// An offset above those of all batches that begin before `position`, and not much above; -1 if the index knows
@@ -813,65 +513,44 @@ public final class LogSegment {
 
     /// What the offset index says of single batches. For one thread that goes through a segment forwards.
     public final class Entries {
-        private final SparseIndex.ByValue byPosition = offsetIndex.byValue();
+        private final SparseIndex.ByValue byPosition = indexes.offsets.byValue();
 
         private Entries() {}
 
         /// The entry that leads to this very position, null if there is none.
         public @Nullable IndexEntry at(int position) throws IOException {
-            return entry(byPosition.find(position));
+            return indexes.entry(byPosition.find(position));
         }
 
         /// The entry behind the one found last, null if there is none.
         public @Nullable IndexEntry next() throws IOException {
-            return entry(byPosition.next());
+            return indexes.entry(byPosition.next());
         }
     }
 
     public Entries entries() throws IOException {
-        ensureIndexes();
+        indexer.ensureIndexes();
         return new Entries();
-    }
-
-    private @Nullable IndexEntry entry(SparseIndex.@Nullable Entry entry) {
-        return entry == null ? null : new IndexEntry(entry.value(), baseOffset + entry.key());
     }
 
     /// The greatest timestamp of any batch, -1 if there is none.
     public long maxTimestamp() throws IOException {
-        ensureIndexes();
-        return maxTimestamp;
+        return indexer.maxTimestamp();
     }
 
     /// [#maxTimestamp] without loading the indexes, where the files allow that.
     public long peekMaxTimestamp() throws IOException {
-        if (indexesLoaded) {
-            return maxTimestamp;
-        }
-        long peeked = peekedMaxTimestamp;
-        if (peeked == NOT_PEEKED) {
-            var last = timeIndex.peekLast();
-            peeked = last != null && fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
-                    ? last.key()
-                    : maxTimestamp();
-            peekedMaxTimestamp = peeked;
-        }
-        return peeked;
+        return indexer.peekMaxTimestamp();
     }
 
     /// The last offset of the first batch with the greatest timestamp.
     public long offsetOfMaxTimestamp() throws IOException {
-        ensureIndexes();
-        return offsetOfMaxTimestamp;
+        return indexer.offsetOfMaxTimestamp();
     }
 
     /// An offset such that no batch that ends before it has a record at or after `timestamp`.
     public long offsetBelowTimestamp(long timestamp) throws IOException {
-        ensureIndexes();
-        var entry = timeIndex.floorEntry(timestamp);
-        return entry != null && fitOf(entry, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
-                ? baseOffset + entry.value()
-                : baseOffset;
+        return indexer.offsetBelowTimestamp(timestamp);
     }
 
     /// What retention by time goes by: the greatest timestamp, or the file's own age if no record has one.
@@ -887,8 +566,8 @@ public final class LogSegment {
 
     /// For who goes through all batches.
     public IndexCheck checkIndexes() throws IOException {
-        ensureIndexes();
-        return new IndexCheck(this, offsetIndex, timeIndex);
+        indexer.ensureIndexes();
+        return new IndexCheck(this, indexes.offsets, indexes.times);
     }
 
     Path indexPath(String kind) {
@@ -901,17 +580,12 @@ public final class LogSegment {
         if (!storage.exists(path()) || storage.size(path()) < size) {
             return "'" + path() + "' is missing or was cut";
         }
-        for (var index : List.of(offsetIndex, timeIndex)) {
-            if (!index.isThere()) {
-                return "'" + index.path() + "' is missing or was cut";
-            }
-        }
-        return transactionIndex.isUnchanged() ? null : "'" + transactionIndex.path() + "' has changed";
+        return indexes.missingOrChangedFile();
     }
 
     /// Whether the transaction index is missing or sound.
     public boolean transactionIndexIsSound(long endOffset) throws IOException {
-        return transactionIndex.isSound(baseOffset, endOffset);
+        return indexes.transactions.isSound(baseOffset, endOffset);
     }
 
     @Override

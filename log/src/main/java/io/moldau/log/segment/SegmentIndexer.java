@@ -1,0 +1,373 @@
+package io.moldau.log.segment;
+
+import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.OutOfDescriptorsException;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the [SegmentIndexes] of a [LogSegment] true to its records: enters new batches, loads and checks the index
+/// files on first use, and rebuilds them where they are missing or wrong.
+///
+/// Batches are entered under the log's append lock. Any thread may cause the loading, which happens once.
+final class SegmentIndexer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogSegment.class);
+    private static final int SAVE_AT_ENTRIES = 1024;
+    // While entries cannot be written, the index gets sparser beyond this many.
+    private static final int MAX_UNSAVED_ENTRIES = 4096;
+
+    private static final int LOOKUP_CHUNK = 4096;
+    // For an index that is built again long after the setting it was made with.
+    private static final int DEFAULT_INTERVAL = 4096;
+    private static final int REBUILD_ABOVE = 1 << 20;
+    private static final long NOT_PEEKED = Long.MIN_VALUE;
+
+    private final LogSegment segment;
+    private final SegmentIndexes indexes;
+    private final long baseOffset;
+
+    private volatile long maxTimestamp = -1;
+    private volatile long offsetOfMaxTimestamp;
+    private volatile boolean indexesLoaded;
+    private long firstBatchTimestamp = -1;
+    private int bytesSinceIndexEntry;
+    // Calls of limitUnsavedEntries until it tries again; 0 unless its last write failed.
+    private int saveBackoff;
+    private int lastBatchPosition = -1;
+    // The checksum of the batch that was appended last, and where that begins; -1 if it is not known.
+    private int appendedCrc;
+    private int appendedPosition = -1;
+    // Behind the last batch that is in the indexes.
+    private long nextOffset;
+    // What the files say of the greatest timestamp before the indexes are loaded, once that was checked.
+    private volatile long peekedMaxTimestamp = NOT_PEEKED;
+
+    /// @param fresh whether the segment is new, so that there is nothing to load
+    SegmentIndexer(LogSegment segment, SegmentIndexes indexes, long baseOffset, boolean fresh) {
+        this.segment = segment;
+        this.indexes = indexes;
+        this.baseOffset = baseOffset;
+        this.offsetOfMaxTimestamp = baseOffset;
+        this.nextOffset = baseOffset;
+        this.indexesLoaded = fresh;
+    }
+
+    void index(RecordBatch batch, int position, int indexIntervalBytes) {
+        index(
+                batch.baseOffset(),
+                batch.lastOffset(),
+                batch.maxTimestamp(),
+                position,
+                batch.sizeInBytes(),
+                indexIntervalBytes);
+        appendedCrc = (int) batch.crc();
+        appendedPosition = position;
+    }
+
+    /// The same with what is needed of the batch.
+    void index(
+            long firstOffset, long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
+        if (position == 0) {
+            firstBatchTimestamp = timestamp;
+        }
+        lastBatchPosition = position;
+        appendedPosition = -1;
+        if (timestamp > maxTimestamp) {
+            offsetOfMaxTimestamp = lastOffset;
+            maxTimestamp = timestamp;
+        }
+        boolean due = bytesSinceIndexEntry > indexIntervalBytes
+                && (saveBackoff == 0 || indexes.offsets.unsaved() < MAX_UNSAVED_ENTRIES);
+        if (due || firstOffset > nextOffset) {
+            // No checksum covers a batch's offset. Behind others their end vouches for it; behind a hole these entries.
+            indexes.offsets.append(relative(lastOffset), position);
+            appendTimeEntry();
+        }
+        nextOffset = lastOffset + 1;
+        if (due) {
+            bytesSinceIndexEntry = 0;
+        }
+        bytesSinceIndexEntry += sizeInBytes;
+    }
+
+    void appendTimeEntry() {
+        if (maxTimestamp > indexes.times.lastKey()) {
+            indexes.times.append(maxTimestamp, relative(offsetOfMaxTimestamp));
+        }
+    }
+
+    private int relative(long offset) {
+        return (int) (offset - baseOffset);
+    }
+
+    void limitUnsavedEntries() throws IOException {
+        if (saveBackoff > 0) {
+            saveBackoff--;
+        }
+        if (saveBackoff > 0 || indexes.offsets.unsaved() < SAVE_AT_ENTRIES) {
+            return;
+        }
+        try {
+            // Times first: loading trusts the time index up to the last entry of the offset index.
+            indexes.times.write();
+            indexes.offsets.write();
+        } catch (IOException e) {
+            if (!DiskException.isFull(e) && !OutOfDescriptorsException.isCauseOf(e)) {
+                throw e;
+            }
+            saveBackoff = SAVE_AT_ENTRIES;
+            LOG.debug("Index entries stay in memory for now file={} reason={}", segment.path(), e.toString());
+        }
+    }
+
+    void ensureIndexes() throws IOException {
+        if (!indexesLoaded) {
+            loadIndexes(ByteBuffer.allocate(LOOKUP_CHUNK));
+        }
+    }
+
+    synchronized boolean loadIndexes(ByteBuffer scratch) throws IOException {
+        if (indexesLoaded) {
+            return false;
+        }
+        boolean rebuilt = readOrRebuildIndexes(Long.MAX_VALUE, scratch);
+        if (!rebuilt) {
+            restoreAppendState(segment.sizeInBytes(), scratch);
+        }
+        indexesLoaded = true;
+        return rebuilt;
+    }
+
+    synchronized void loadIndexesUpTo(long offset, ByteBuffer scratch) throws IOException {
+        if (!indexesLoaded) {
+            readOrRebuildIndexes(offset, scratch);
+            indexesLoaded = true;
+        }
+    }
+
+    /// @return whether they were built, of the batches that begin before the offset
+    private boolean readOrRebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
+        boolean readable = indexes.read(segment.sizeInBytes());
+        boolean rebuild = !readable;
+        if (!rebuild && indexes.offsets.count() > 0) {
+            // The last entry must lead to the batch it speaks of, else the file belongs to another one.
+            var header = segment.headers(scratch);
+            rebuild = !header.moveTo(indexes.offsets.lastValue(), segment.sizeInBytes())
+                    || !isWithin(header, baseOffset + indexes.offsets.lastKey())
+                            && (!isOneBitOff(header)
+                                    || followsOn(header.position(), header.baseOffset())
+                                    || indexes.isTimed(header.lastOffset(), header.maxTimestamp()));
+        }
+        if (!rebuild && indexes.times.count() > 0) {
+            rebuild = fitOf(new SparseIndex.Entry(indexes.times.lastKey(), indexes.times.lastValue()), scratch)
+                    == Fit.OTHER;
+        }
+        if (!rebuild && indexes.offsets.count() == 0 && segment.sizeInBytes() > REBUILD_ABOVE) {
+            // Right, and slow for as long as the segment lives.
+            rebuild = true;
+        }
+        if (rebuild && !rebuildIndexes(offset, scratch) && readable) {
+            // It is the records that are damaged: what the files say of them is the better word.
+            rebuild = !indexes.read(segment.sizeInBytes());
+        }
+        if (rebuild) {
+            indexes.write();
+        }
+        return rebuild;
+    }
+
+    private static boolean isWithin(BatchHeader header, long offset) {
+        return header.baseOffset() <= offset && offset <= header.lastOffset();
+    }
+
+    /// Whether one flipped bit makes the difference between the last entry and its batch. It may be in either, so
+    /// both stay for a reader's check to find.
+    private boolean isOneBitOff(BatchHeader header) {
+        long span = header.lastOffset() - header.baseOffset();
+        return Long.bitCount(header.baseOffset() ^ (baseOffset + indexes.offsets.lastKey() - span)) == 1
+                || Long.bitCount((header.lastOffset() - baseOffset) ^ indexes.offsets.lastKey()) == 1;
+    }
+
+    /// Whether the batches before that position end where the offset begins, and so vouch for it.
+    private boolean followsOn(int position, long offset) throws IOException {
+        var header = segment.headers(ByteBuffer.allocate(LOOKUP_CHUNK));
+        long next = baseOffset;
+        int at = 0;
+        while (at < position && header.moveTo(at, segment.sizeInBytes())) {
+            next = header.lastOffset() + 1;
+            at = header.nextPosition();
+        }
+        return at == position && next == offset;
+    }
+
+    /// What became of a batch that an index speaks of.
+    private enum Fit {
+        SAME,
+        /// The entry is damaged, or belongs to another segment.
+        OTHER,
+        /// The batch is damaged.
+        DAMAGED
+    }
+
+    /// Whether the batch that a time entry leads to has that timestamp. Whoever believed one that is wrong would delete
+    /// records too early or pass over some.
+    private Fit fitOf(SparseIndex.Entry entry, ByteBuffer scratch) throws IOException {
+        long offset = baseOffset + entry.value();
+        var header = segment.headers(scratch);
+        int position;
+        if (indexesLoaded) {
+            position = indexes.offsets.floor(entry.value(), 0);
+        } else {
+            var near = indexes.offsets.peekFloor(entry.value());
+            position = near == null ? 0 : near.value();
+        }
+        if (!header.moveTo(position, segment.sizeInBytes())
+                || header.baseOffset() < baseOffset
+                || header.baseOffset() > offset) {
+            position = 0;
+        }
+        while (header.moveTo(position, segment.sizeInBytes())) {
+            if (header.lastOffset() >= offset) {
+                if (header.baseOffset() <= offset && header.maxTimestamp() == entry.key()) {
+                    return Fit.SAME;
+                }
+                return isCrcValid(header) ? Fit.OTHER : Fit.DAMAGED;
+            }
+            position = header.nextPosition();
+        }
+        return position == segment.sizeInBytes() ? Fit.OTHER : Fit.DAMAGED;
+    }
+
+    private boolean isCrcValid(BatchHeader header) throws IOException {
+        try {
+            var payload = new FilePayload(segment.file()::read, header.position(), header.sizeInBytes());
+            var batch = FilePayload.header(segment.file()::read, header.position());
+            return batch.crc() == batch.computeCrc(payload);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /// @return whether that came to the offset or the end of the segment, with offsets that follow on each other
+    private boolean rebuildIndexes(long offset, ByteBuffer scratch) throws IOException {
+        clearIndexes();
+        var header = segment.headers(scratch);
+        int position = 0;
+        long next = baseOffset;
+        while (next != offset
+                && header.moveTo(position, segment.sizeInBytes())
+                && header.baseOffset() >= next
+                && segment.canHold(header.lastOffset())) {
+            index(
+                    header.baseOffset(),
+                    header.lastOffset(),
+                    header.maxTimestamp(),
+                    position,
+                    header.sizeInBytes(),
+                    DEFAULT_INTERVAL);
+            position = header.nextPosition();
+            next = header.lastOffset() + 1;
+        }
+        appendTimeEntry();
+        return next == offset || position == segment.sizeInBytes();
+    }
+
+    void beginRebuild() {
+        clearIndexes();
+        indexesLoaded = true;
+    }
+
+    private void clearIndexes() {
+        indexes.offsets.reset();
+        indexes.times.reset();
+        maxTimestamp = -1;
+        offsetOfMaxTimestamp = baseOffset;
+        firstBatchTimestamp = -1;
+        bytesSinceIndexEntry = 0;
+        lastBatchPosition = -1;
+        nextOffset = baseOffset;
+    }
+
+    // Takes the maximum timestamp from the time index, and what the index does not cover from the batches.
+    void restoreAppendState(int end, ByteBuffer scratch) throws IOException {
+        maxTimestamp = indexes.times.lastKey();
+        offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
+        firstBatchTimestamp = -1;
+        var header = segment.headers(scratch);
+        if (header.moveTo(0, end)) {
+            firstBatchTimestamp = header.maxTimestamp();
+        }
+        int indexed = indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
+        // Without a time entry either no record has a time or the entries were lost: look at all batches.
+        int position = indexes.times.count() == 0 ? 0 : indexed;
+        bytesSinceIndexEntry = 0;
+        lastBatchPosition = -1;
+        nextOffset = baseOffset;
+        while (header.moveTo(position, end)) {
+            lastBatchPosition = position;
+            nextOffset = header.lastOffset() + 1;
+            if (header.maxTimestamp() > maxTimestamp) {
+                maxTimestamp = header.maxTimestamp();
+                offsetOfMaxTimestamp = header.lastOffset();
+            }
+            bytesSinceIndexEntry += position >= indexed ? header.sizeInBytes() : 0;
+            position = header.nextPosition();
+        }
+    }
+
+    int lastBatchCrc(ByteBuffer scratch) throws IOException {
+        if (lastBatchPosition < 0) {
+            return 0;
+        }
+        return lastBatchPosition == appendedPosition ? appendedCrc : segment.crcAt(lastBatchPosition, scratch);
+    }
+
+    long peekMaxTimestamp() throws IOException {
+        if (indexesLoaded) {
+            return maxTimestamp;
+        }
+        long peeked = peekedMaxTimestamp;
+        if (peeked == NOT_PEEKED) {
+            var last = indexes.times.peekLast();
+            peeked = last != null && fitOf(last, ByteBuffer.allocate(LOOKUP_CHUNK)) == Fit.SAME
+                    ? last.key()
+                    : maxTimestamp();
+            peekedMaxTimestamp = peeked;
+        }
+        return peeked;
+    }
+
+    long offsetBelowTimestamp(long timestamp) throws IOException {
+        ensureIndexes();
+        var entry = indexes.timeEntryAtOrBefore(timestamp);
+        return entry != null
+                        && fitOf(
+                                        new SparseIndex.Entry(entry.timestamp(), relative(entry.lastOffset())),
+                                        ByteBuffer.allocate(LOOKUP_CHUNK))
+                                == Fit.SAME
+                ? entry.lastOffset()
+                : baseOffset;
+    }
+
+    long firstBatchTimestamp() {
+        return firstBatchTimestamp;
+    }
+
+    int lastBatchPosition() {
+        return lastBatchPosition;
+    }
+
+    long maxTimestamp() throws IOException {
+        ensureIndexes();
+        return maxTimestamp;
+    }
+
+    long offsetOfMaxTimestamp() throws IOException {
+        ensureIndexes();
+        return offsetOfMaxTimestamp;
+    }
+}
