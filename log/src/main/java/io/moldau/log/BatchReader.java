@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.segment.RecordScanner;
 import io.moldau.wire.record.BatchPayload;
 import io.moldau.wire.record.DecompressionLimitException;
 import io.moldau.wire.record.RecordBatch;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Streams the records of stored batches, one batch at a time, with the codec's memory reserved from the node's
 /// share. Waits for that memory, so it is not for event loops. Owned by one thread; to be closed after each batch.
-public final class BatchReader implements AutoCloseable {
+public final class BatchReader implements RecordScanner {
     private final MemoryGate memory;
     private final RecordScan scan = new RecordScan();
     private MemoryGate.@Nullable Lease lease;
@@ -18,6 +19,7 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /// [#open(RecordBatch, BatchPayload, long)] without further memory.
+    @Override
     public RecordScan open(RecordBatch header, BatchPayload payload) {
         return open(header, payload, 0);
     }
@@ -28,6 +30,7 @@ public final class BatchReader implements AutoCloseable {
     /// @throws DecompressionLimitException if the codec needs more memory than this node has for a batch
     /// @throws MalformedMessageException if the payload is not of the batch's codec
     /// @throws ApiException if the memory does not become free in time
+    @Override
     public RecordScan open(RecordBatch header, BatchPayload payload, long extraBytes) {
         close();
         long needed = header.compression().cost(payload).memoryBytes();
@@ -43,6 +46,7 @@ public final class BatchReader implements AutoCloseable {
     /// Reads all records.
     ///
     /// @throws MalformedMessageException as [#open] and [RecordScan] do
+    @Override
     public void verify(RecordBatch header, BatchPayload payload) {
         try (this) {
             RecordScan records = open(header, payload);

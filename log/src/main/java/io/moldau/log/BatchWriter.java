@@ -129,8 +129,7 @@ final class BatchWriter {
         var state = content.state();
         var view = state.view();
         active.rewind(view.logEndOffset(), environment.scratch().get());
-        producers.reload(
-                List.of(state.segments()), view.logStartOffset(), view.logEndOffset(), content.highWatermark());
+        producers.reload(List.of(state.segments()), view, view.logEndOffset(), content.highWatermark());
     }
 
     /// @param size of all that was written

@@ -5,7 +5,8 @@ import io.moldau.log.segment.LogSegment;
 import java.util.List;
 import java.util.Map;
 
-/// A partition's log as a compaction found it. Its segments stay readable until [#close], whatever happens to the log.
+/// What the deprecated [PartitionLog#viewForCleaning] returns; new code uses
+/// [io.moldau.log.segment.SegmentSet]. Its segments stay readable until [#close], whatever happens to the log.
 ///
 /// @param segments all of them, the active one last
 /// @param activeSize how much of the active segment the view speaks of

@@ -115,6 +115,6 @@ final class FollowerAppender {
     /// begins there, with nothing of its own, takes it so.
     private boolean holdsLogStart(RecordBatch batch) {
         var view = content.state().view();
-        return view.logStartOffset() == view.logEndOffset() && batch.lastOffset() >= view.logStartOffset();
+        return view.localLogStartOffset() == view.logEndOffset() && batch.lastOffset() >= view.localLogStartOffset();
     }
 }

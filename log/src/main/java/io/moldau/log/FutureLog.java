@@ -8,6 +8,7 @@ import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
@@ -161,7 +162,7 @@ public final class FutureLog {
             return -1;
         }
         begin();
-        CleaningView view = log.viewForMoving();
+        SegmentSet view = log.pinForMoving();
         if (view == null) {
             return -1;
         }
@@ -170,7 +171,7 @@ public final class FutureLog {
             int done = copy(view.segments(), budget, buffer);
             sizeInBytes = parts.values().stream().mapToLong(part -> part.copied).sum();
             if (done < budget && isAllCopied(view.segments())) {
-                endOffset = Math.max(endOffset, view.view().logEndOffset());
+                endOffset = Math.max(endOffset, view.logEndOffset());
             }
             return done;
         } catch (IOException e) {
@@ -458,7 +459,7 @@ public final class FutureLog {
         if (closed || !begun) {
             return;
         }
-        var view = log.viewForMoving();
+        var view = log.pinForMoving();
         if (view == null) {
             return;
         }
@@ -469,10 +470,13 @@ public final class FutureLog {
             }
             long end = endOffset;
             long number = LogMoves.number(storage, log.directory()) + 1;
-            for (var segment : view.segments()) {
-                copySnapshot(segment.baseOffset());
+            for (int i = 0; i < view.segments().size(); i++) {
+                long offset = view.segments().get(i).baseOffset();
+                if (!snapshots.contains(offset)) {
+                    writeSnapshot(offset, view.producerSnapshotBefore(i));
+                }
             }
-            var epochs = log.leaderEpochs();
+            var epochs = view.leaderEpochs();
             onTarget(() -> {
                 for (long base : List.copyOf(left.keySet())) {
                     storage.delete(SegmentFiles.path(directory, base, SegmentFiles.LOG));
@@ -511,7 +515,12 @@ public final class FutureLog {
         }
         var path = SegmentFiles.path(log.directory(), offset, SegmentFiles.PRODUCER_SNAPSHOT);
         if (!snapshots.contains(offset) && storage.exists(path)) {
-            var content = storage.readAll(path);
+            writeSnapshot(offset, storage.readAll(path));
+        }
+    }
+
+    private void writeSnapshot(long offset, byte @Nullable [] content) {
+        if (content != null) {
             onTarget(() -> storage.replace(
                     SegmentFiles.path(directory, offset, SegmentFiles.PRODUCER_SNAPSHOT), content, true));
             snapshots.add(offset);

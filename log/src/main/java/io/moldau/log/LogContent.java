@@ -364,7 +364,7 @@ final class LogContent {
     }
 
     /// Whether the log is there and has not been cut since. Under the lock.
-    boolean isUnchanged(CleaningView seen) {
-        return !home.isRetired() && seen.truncations() == truncations;
+    boolean isUnchanged(int seenTruncations) {
+        return !home.isRetired() && seenTruncations == truncations;
     }
 }

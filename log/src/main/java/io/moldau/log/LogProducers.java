@@ -129,8 +129,7 @@ final class LogProducers {
     }
 
     /// Learns the producers from the files anew, for a log that was cut.
-    void reload(List<LogSegment> segments, long logStartOffset, long logEndOffset, long highWatermark)
-            throws IOException {
+    void reload(List<LogSegment> segments, LogView starts, long logEndOffset, long highWatermark) throws IOException {
         var offsets = snapshotOffsets();
         countBytes(0); // the new states take the place of these
         states = new ProducerRecovery(
@@ -142,13 +141,13 @@ final class LogProducers {
                         offsets,
                         environment.producerMemory())
                 .restore(
-                        logStartOffset,
+                        starts.localLogStartOffset(),
                         logEndOffset,
                         environment.time().milliseconds(),
                         environment.producerIdExpirationMs().getAsInt());
         newestSnapshot = offsets.isEmpty() ? -1 : offsets.last();
         states.onHighWatermark(highWatermark);
-        noteTransactions(logStartOffset);
+        noteTransactions(starts.logStartOffset());
     }
 
     private TreeSet<Long> snapshotOffsets() throws IOException {

@@ -52,7 +52,7 @@ final class LogReader {
         while (true) {
             var current = content.opened();
             var view = current.view();
-            if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
+            if (offset < view.localLogStartOffset() || offset > view.logEndOffset()) {
                 return new ReadOutcome.OutOfRange(view.logStartOffset(), view.logEndOffset());
             }
             long bound = Math.min(upToOffset, view.logEndOffset());
@@ -147,7 +147,7 @@ final class LogReader {
                 if (current.segments() == content.state().segments()) {
                     throw home.unlessOutOfDescriptors(e);
                 }
-                if (fromOffset < content.view().logStartOffset()) {
+                if (fromOffset < content.view().localLogStartOffset()) {
                     // The caller has records whose aborts can no longer be listed.
                     throw new ApiException(
                             Errors.KAFKA_STORAGE_ERROR,
@@ -246,7 +246,7 @@ final class LogReader {
             var lookup = new TimeLookup(
                     current.segments(),
                     current.activeSize(),
-                    view.logStartOffset(),
+                    view.localLogStartOffset(),
                     (segment, offset, bytes) -> checked(current, segment, offset, bytes),
                     environment.scratch().get(),
                     reader);
@@ -285,7 +285,7 @@ final class LogReader {
 
     /// The timestamp of the first record at or behind `offset`, -1 if there is none below `upToOffset`. Reads the disk.
     long timestampAt(long offset, long upToOffset) {
-        long from = Math.max(offset, content.view().logStartOffset());
+        long from = Math.max(offset, content.view().localLogStartOffset());
         var found = from >= upToOffset ? null : lookUp(lookup -> lookup.at(from));
         return found != null && found.offset() < upToOffset ? found.timestamp() : RecordBatch.NO_TIMESTAMP;
     }
@@ -363,7 +363,7 @@ final class LogReader {
     }
 
     private void noteDamage(List<Damage> found) {
-        long start = content.state().view().logStartOffset();
+        long start = content.state().view().localLogStartOffset();
         // What lies below the start may be torn: nobody has seen to it that it was forced.
         var ofUse = found.stream()
                 .filter(damage -> !damage.ofRecords() || damage.toOffset() > start)
@@ -389,10 +389,10 @@ final class LogReader {
     }
 
     /// Takes note of what a check of a segment found, unless the log was cut or the segment replaced since.
-    void damaged(CleaningView seen, LogSegment segment, List<Damage> found) {
+    void damaged(int seenTruncations, LogSegment segment, List<Damage> found) {
         content.lock();
         try {
-            if (content.isUnchanged(seen) && content.state().indexOf(segment) >= 0) {
+            if (content.isUnchanged(seenTruncations) && content.state().indexOf(segment) >= 0) {
                 noteDamage(found);
             }
         } finally {

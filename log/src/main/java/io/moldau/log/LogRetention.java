@@ -77,7 +77,7 @@ final class LogRetention {
     private boolean isAllDeleted(LogState seen) {
         var view = seen.view();
         return home.space().level() != SpaceLevel.AMPLE
-                && view.logStartOffset() == view.logEndOffset()
+                && view.localLogStartOffset() == view.logEndOffset()
                 && seen.activeSize() > 0;
     }
 
@@ -138,7 +138,7 @@ final class LogRetention {
                 return 0;
             }
             home.beforeChange();
-            long start = Math.max(view.logStartOffset(), segments[count].baseOffset());
+            long start = Math.max(view.localLogStartOffset(), segments[count].baseOffset());
             long word = home.logStartMoved(start);
             content.beginAt(start, Arrays.copyOfRange(segments, count, segments.length));
             guard.gone(List.of(segments).subList(0, count));

@@ -226,7 +226,7 @@ final class LogSaver {
                 true,
                 view.logEndOffset(),
                 view.logEndOffset(),
-                view.logStartOffset(),
+                view.localLogStartOffset(),
                 true,
                 true,
                 before.mayHaveGaps(),
@@ -238,7 +238,8 @@ final class LogSaver {
         return LogDigest.of(
                 List.of(current.segments()),
                 epochs.history(),
-                current.view(),
+                current.view().localLogStartOffset(),
+                current.view().logEndOffset(),
                 environment.scratch().get());
     }
 }

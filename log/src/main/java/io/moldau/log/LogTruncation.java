@@ -64,12 +64,12 @@ final class LogTruncation {
                 content.forgetEpochsFrom(offset);
                 return;
             }
-            long end = offset < view.logStartOffset() ? offset : batchBaseAt(offset);
-            if (end > view.logStartOffset()) {
-                end = Math.max(view.logStartOffset(), endBelow(end));
+            long end = offset < view.localLogStartOffset() ? offset : batchBaseAt(offset);
+            if (end > view.localLogStartOffset()) {
+                end = Math.max(view.localLogStartOffset(), endBelow(end));
             }
             beforeCut(end);
-            if (end <= view.logStartOffset()) {
+            if (end <= view.localLogStartOffset()) {
                 startAgain(end);
             } else {
                 cut(end);
@@ -148,7 +148,7 @@ final class LogTruncation {
         }
         epochs.cut(end);
         content.resetHighWatermark(Math.min(content.highWatermark(), end));
-        producers.reload(kept, view.logStartOffset(), end, content.highWatermark());
+        producers.reload(kept, view, end, content.highWatermark());
         guard.gone(dropped);
         guard.cut(end);
         content.publish(
@@ -182,8 +182,8 @@ final class LogTruncation {
         // are gone. So a start that moves up is noted before the segments go, and one that moves down after.
         // On a disk that is short of space the note comes first in either case, while its failure still changes
         // nothing.
-        boolean noteAfter =
-                offset < content.state().view().logStartOffset() && home.space().level() == SpaceLevel.AMPLE;
+        boolean noteAfter = offset < content.state().view().localLogStartOffset()
+                && home.space().level() == SpaceLevel.AMPLE;
         if (!noteAfter) {
             try {
                 home.logStartAdvanced(offset);

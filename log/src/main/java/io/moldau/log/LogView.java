@@ -2,7 +2,7 @@ package io.moldau.log;
 
 /// What a partition's log looked like at one moment; immutable, published by the log, read without a lock.
 ///
-/// @param logStartOffset the first offset that can be read
+/// @param logStartOffset the first offset that is not deleted, as clients are told
 /// @param logEndOffset the next offset to be written
 /// @param recoveryPoint everything below it is known to survive a power cut
 /// @param latestEpoch the leader epoch of the last batch, -1 if there is none
@@ -21,6 +21,13 @@ public record LogView(
 
     /// A log that nothing was ever written to.
     public static final LogView EMPTY = new LogView(0, 0, 0, -1, Long.MAX_VALUE, 0, 0);
+
+    /// The first offset that this node's segments can serve. Reads, truncation, compaction, checks and recovery
+    /// go by it; responses, leader epochs, transactions and DeleteRecords go by [#logStartOffset]. The two are
+    /// equal while all records are local.
+    public long localLogStartOffset() {
+        return logStartOffset;
+    }
 
     /// What a consumer that wants only committed records may read up to, exclusive.
     public long lastStableOffset(long highWatermark) {

@@ -15,7 +15,9 @@ import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.LogLoader;
 import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.ReadGuard;
+import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every method throws [io.moldau.log.storage.StorageException] if the disk fails; the log's directory is offline from
 /// then on.
-public final class PartitionLog {
+public final class PartitionLog implements ScrubbedLog {
 
     private final LogEnvironment environment;
     private final LogSettings settings;
@@ -120,10 +122,12 @@ public final class PartitionLog {
 
     // ---- what it is
 
+    @Override
     public TopicPartition topicPartition() {
         return home.topicPartition();
     }
 
+    @Override
     public Uuid topicId() {
         return home.topicId();
     }
@@ -325,9 +329,9 @@ public final class PartitionLog {
         return reader.maxTimestamp();
     }
 
-    /// Takes note of what a check of a segment found, unless the log was cut or the segment replaced since.
-    public void damaged(CleaningView seen, LogSegment segment, List<Damage> found) {
-        reader.damaged(seen, segment, found);
+    @Override
+    public void damaged(SegmentSet seen, LogSegment segment, List<Damage> found) {
+        reader.damaged(seen.truncations(), segment, found);
     }
 
     /// Whether nobody was found who has damaged records sound.
@@ -550,32 +554,59 @@ public final class PartitionLog {
         return home.cleanedUpTo();
     }
 
-    /// The log as a compaction finds it. Opens the files; null if there are none. To be closed.
-    public @Nullable CleaningView viewForCleaning() {
-        return replacement().viewForCleaning();
+    @Override
+    public @Nullable SegmentSet pinSegments() {
+        return replacement().pinSegments();
     }
 
-    /// A segment for compaction to write to. It is no part of the log until [#replace].
+    @Override
     public LogSegment createCleaned(long baseOffset) throws IOException {
         return replacement().createCleaned(baseOffset);
     }
 
-    /// Puts a compacted segment, complete and forced, in the place of those it was made from. After a crash at any
-    /// point the log has either them or it.
-    ///
-    /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
-    public boolean replace(CleaningView seen, List<LogSegment> old, LogSegment cleaned) {
-        return replacement().replace(seen, old, cleaned);
+    @Override
+    public boolean replace(SegmentSet seen, List<LogSegment> old, LogSegment cleaned) {
+        return replacement().replace(seen.truncations(), old, cleaned);
     }
 
-    /// Whether what a compaction is making of the log is worthless.
-    public boolean hasChangedSince(CleaningView seen) {
-        return replacement().hasChangedSince(seen);
+    @Override
+    public boolean hasChangedSince(SegmentSet seen) {
+        return replacement().hasChangedSince(seen.truncations());
     }
 
     /// Takes note of a finished compaction, unless the log has been cut or deleted since.
+    public void cleaned(SegmentSet seen, long upTo) {
+        replacement().cleaned(seen.truncations(), upTo);
+    }
+
+    /// @deprecated use [#pinSegments]
+    @Deprecated
+    public @Nullable CleaningView viewForCleaning() {
+        return replacement().viewForCleaning();
+    }
+
+    /// @deprecated use [#replace(SegmentSet, List, LogSegment)]
+    @Deprecated
+    public boolean replace(CleaningView seen, List<LogSegment> old, LogSegment cleaned) {
+        return replacement().replace(seen.truncations(), old, cleaned);
+    }
+
+    /// @deprecated use [#hasChangedSince(SegmentSet)]
+    @Deprecated
+    public boolean hasChangedSince(CleaningView seen) {
+        return replacement().hasChangedSince(seen.truncations());
+    }
+
+    /// @deprecated use [#cleaned(SegmentSet, long)]
+    @Deprecated
     public void cleaned(CleaningView seen, long upTo) {
-        replacement().cleaned(seen, upTo);
+        replacement().cleaned(seen.truncations(), upTo);
+    }
+
+    /// @deprecated use [#damaged(SegmentSet, LogSegment, List)]
+    @Deprecated
+    public void damaged(CleaningView seen, LogSegment segment, List<Damage> found) {
+        reader.damaged(seen.truncations(), segment, found);
     }
 
     // ---- moving to another log directory
@@ -587,8 +618,8 @@ public final class PartitionLog {
 
     /// The log's files as [FutureLog] copies them. Null if the log is gone. To be closed.
     @Nullable
-    CleaningView viewForMoving() {
-        return replacement().viewForMoving();
+    SegmentSet pinForMoving() {
+        return replacement().pinForMoving();
     }
 
     /// Goes on with the copy's files, in its directory. Records, offsets and everything else stay

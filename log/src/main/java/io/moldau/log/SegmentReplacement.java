@@ -4,6 +4,7 @@ import io.moldau.log.PartitionLog.Vacated;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.segment.SegmentSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /// Puts other files in the place of a log's while it is used: what compaction or mending made of some segments, or a
 /// copy of all of them in another log directory.
 ///
-/// The new files are made without the log's lock from a [CleaningView] of it. The lock is taken here to change them
-/// over, unless the log was cut or deleted meanwhile.
+/// The new files are made without the log's lock from a [SegmentSet] of it. The lock is taken here to change
+/// them over, unless the log was cut or deleted meanwhile.
 final class SegmentReplacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentReplacement.class);
@@ -54,43 +55,62 @@ final class SegmentReplacement {
 
     // ---- some segments
 
-    /// The log as a compaction finds it, null if there are no files. To be closed.
+    /// Null if there are no files. To be closed.
+    @Nullable
+    SegmentSet pinSegments() {
+        var pinned = pin(true);
+        return pinned == null || pinned.segments().isEmpty() ? null : pinned;
+    }
+
+    /// [#pinSegments] in the form of [PartitionLog#viewForCleaning].
     @Nullable
     CleaningView viewForCleaning() {
-        var view = retained(true);
-        if (view != null && view.segments().isEmpty()) {
-            view.close();
-            return null;
+        content.opened();
+        content.lock();
+        try {
+            var pinned = pinSegments();
+            return pinned == null
+                    ? null
+                    : new CleaningView(
+                            pinned.segments(),
+                            content.state().view(),
+                            pinned.activeSize(),
+                            pinned.lastStableOffset(),
+                            pinned.cleanedUpTo(),
+                            pinned.truncations(),
+                            pinned.lastBatches());
+        } finally {
+            content.unlock();
         }
-        return view;
     }
 
     /// @return null if the log is gone
-    private @Nullable CleaningView retained(boolean withProducers) {
-        while (true) {
-            var current = content.opened();
-            content.lock();
-            try {
-                if (home.isRetired()) {
-                    return null;
-                }
-                if (current != content.state()) {
-                    continue;
-                }
-                for (var segment : current.segments()) {
-                    segment.retain();
-                }
-                return new CleaningView(
-                        List.of(current.segments()),
-                        current.view(),
-                        current.activeSize(),
-                        current.view().lastStableOffset(content.highWatermark()),
-                        home.cleanedUpTo(),
-                        content.truncations(),
-                        withProducers ? producers.states().lastBatches() : Map.of());
-            } finally {
-                content.unlock();
+    private @Nullable SegmentSet pin(boolean withProducers) {
+        content.opened();
+        content.lock();
+        try {
+            if (home.isRetired()) {
+                return null;
             }
+            var current = content.state();
+            for (var segment : current.segments()) {
+                segment.retain();
+            }
+            var view = current.view();
+            return new SegmentSet(
+                    List.of(current.segments()),
+                    current.activeSize(),
+                    view.localLogStartOffset(),
+                    view.logEndOffset(),
+                    view.lastStableOffset(content.highWatermark()),
+                    home.cleanedUpTo(),
+                    content.truncations(),
+                    epochs.history(),
+                    withProducers ? producers.states().lastBatches() : Map.of(),
+                    environment.storage(),
+                    home.directory());
+        } finally {
+            content.unlock();
         }
     }
 
@@ -107,12 +127,12 @@ final class SegmentReplacement {
     /// point the log has either them or it.
     ///
     /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
-    boolean replace(CleaningView seen, List<LogSegment> old, LogSegment cleaned) {
+    boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned) {
         try {
             content.lock();
             try {
                 var state = content.state();
-                int first = content.isUnchanged(seen) ? state.indexOf(old.getFirst()) : -1;
+                int first = content.isUnchanged(seenTruncations) ? state.indexOf(old.getFirst()) : -1;
                 if (first < 0 || first + old.size() >= state.segments().length) {
                     return false;
                 }
@@ -152,20 +172,20 @@ final class SegmentReplacement {
     }
 
     /// Whether what a compaction is making of the log is worthless.
-    boolean hasChangedSince(CleaningView seen) {
+    boolean hasChangedSince(int seenTruncations) {
         content.lock();
         try {
-            return !content.isUnchanged(seen);
+            return !content.isUnchanged(seenTruncations);
         } finally {
             content.unlock();
         }
     }
 
     /// Takes note of a finished compaction, unless the log has been cut or deleted since.
-    void cleaned(CleaningView seen, long upTo) {
+    void cleaned(int seenTruncations, long upTo) {
         content.lock();
         try {
-            if (!content.isUnchanged(seen)) {
+            if (!content.isUnchanged(seenTruncations)) {
                 return;
             }
             home.cleaned(upTo);
@@ -183,8 +203,8 @@ final class SegmentReplacement {
 
     /// The log's files as [FutureLog] copies them. Null if the log is gone. To be closed.
     @Nullable
-    CleaningView viewForMoving() {
-        return retained(false);
+    SegmentSet pinForMoving() {
+        return pin(false);
     }
 
     /// Goes on with the copy's files, in its directory. Records, offsets and everything else stay what they are; for

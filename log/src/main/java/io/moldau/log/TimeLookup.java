@@ -43,7 +43,7 @@ final class TimeLookup {
 
     private final LogSegment[] segments;
     private final int activeSize;
-    private final long logStartOffset;
+    private final long localLogStartOffset;
     private final Checked checked;
     private final ByteBuffer scratch;
     private final BatchReader reader;
@@ -53,14 +53,14 @@ final class TimeLookup {
     TimeLookup(
             LogSegment[] segments,
             int activeSize,
-            long logStartOffset,
+            long localLogStartOffset,
             Checked checked,
             ByteBuffer scratch,
             BatchReader reader) {
         this.reader = reader;
         this.segments = segments;
         this.activeSize = activeSize;
-        this.logStartOffset = logStartOffset;
+        this.localLogStartOffset = localLogStartOffset;
         this.checked = checked;
         this.scratch = scratch;
     }
@@ -81,7 +81,7 @@ final class TimeLookup {
 
     /// Whether the segment ends behind the log's start.
     private boolean isOfUse(int i) {
-        return i + 1 == segments.length || segments[i + 1].baseOffset() > logStartOffset;
+        return i + 1 == segments.length || segments[i + 1].baseOffset() > localLogStartOffset;
     }
 
     /// The first record with the greatest timestamp, null if no record has one.
@@ -107,7 +107,7 @@ final class TimeLookup {
         for (int i = segments.length - 1; i >= 0 && isOfUse(i); i--) {
             var segment = segments[i];
             if (mayExceed(segment.peekMaxTimestamp(), segment.baseOffset())) {
-                walk(i, logStartOffset, header -> {
+                walk(i, localLogStartOffset, header -> {
                     if (mayExceed(header.maxTimestamp(), header.baseOffset())) {
                         noteGreatest(segment, header);
                     }
@@ -130,7 +130,7 @@ final class TimeLookup {
         try (reader) {
             var records = open(segment, header);
             while (records.next()) {
-                if (records.offset() >= logStartOffset && mayExceed(records.timestamp(), records.offset())) {
+                if (records.offset() >= localLogStartOffset && mayExceed(records.timestamp(), records.offset())) {
                     greatestSeen = new TimestampAndOffset(records.timestamp(), records.offset(), header.leaderEpoch());
                 }
             }
@@ -163,13 +163,13 @@ final class TimeLookup {
             return null;
         }
         try {
-            long from = Math.max(segment.offsetBelowTimestamp(timestamp), logStartOffset);
+            long from = Math.max(segment.offsetBelowTimestamp(timestamp), localLogStartOffset);
             return walk(
                     i,
                     from,
                     header -> header.maxTimestamp() < timestamp
                             ? null
-                            : find(segment, header, timestamp, logStartOffset));
+                            : find(segment, header, timestamp, localLogStartOffset));
         } finally {
             segment.release();
         }

@@ -83,7 +83,8 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("java.nio.channels.spi..");
 
+    /// The pattern begins one level up, so that the root package is a slice too.
     @ArchTest
     static final ArchRule packagesFormNoCycle =
-            slices().matching("io.moldau.log.(*)..").should().beFreeOfCycles();
+            slices().matching("io.moldau.(**)").should().beFreeOfCycles();
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recognises data directories that a newer release has written. A node and every offline command ask before they lock,
-/// create or change any file.
+/// Recognises data directories that a newer release has written. A node and every offline command ask before
+/// they lock, create or change any file.
 public final class DirectoryFormats {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryFormats.class);

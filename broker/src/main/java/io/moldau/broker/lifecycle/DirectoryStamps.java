@@ -20,11 +20,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Raises the stamp of each log directory to the cluster's finalized `moldau.version`, which keeps older releases out.
-/// A stamp never goes down.
+/// Raises the stamp of each log directory to the cluster's finalized `moldau.version`, which keeps older
+/// releases out. A stamp never goes down.
 ///
-/// Stamps are written in the background, so that a slow disk does not delay metadata. A directory that cannot be
-/// written stays at its level, with that level's formats, and is tried again with the next metadata. Thread-safe.
+/// Stamps are written in the background, so that a slow disk does not delay metadata. A directory that cannot
+/// be written stays at its level, with that level's formats, and is tried again with the next metadata.
+/// Thread-safe.
 public final class DirectoryStamps implements MetadataPublisher, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryStamps.class);
@@ -45,7 +46,8 @@ public final class DirectoryStamps implements MetadataPublisher, AutoCloseable {
         directories.forEach(directory -> stamps.put(directory, MoldauVersion.OLDEST));
     }
 
-    /// The level whose formats may be written in the directory: its stamp is known to be durable and at least that.
+    /// The level whose formats may be written in the directory: its stamp is known to be durable and at least
+    /// that.
     public MoldauVersion of(Path directory) {
         return stamps.getOrDefault(directory, MoldauVersion.OLDEST);
     }

@@ -19,8 +19,8 @@ import java.util.zip.CRC32C;
 
 /// Whose a data directory is: the content of its `meta.properties`, in Kafka's form (version 1, KIP-858).
 ///
-/// From level 1 on the file also holds the directory's stamp, under the key `moldau.version`, which Kafka ignores. One
-/// file for both means that one rename raises the stamp and locks all older releases out.
+/// From level 1 on the file also holds the directory's stamp, under the key `moldau.version`, which Kafka
+/// ignores. One file for both means that one rename raises the stamp and locks all older releases out.
 ///
 /// @param clusterId the cluster's id, 22 characters as a rule
 /// @param nodeId the node's number
@@ -31,9 +31,8 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
 
     static final String CHECKSUM = "#checksum=";
 
-    /// Kafka's version 1, spelled so that releases without `moldau.version` refuse the directory: they compare the
-    /// text,
-    /// while Kafka parses the number.
+    /// Kafka's version 1, spelled so that releases without `moldau.version` refuse the directory: they compare
+    /// the text, while Kafka parses the number.
     private static final String STAMPED_VERSION = "01";
 
     /// Reads the file of a directory; empty if the directory was never used.
@@ -102,8 +101,8 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         }
     }
 
-    /// Durable on return; after a crash the file has the old stamp or the new one. Never creates the file: without it
-    /// the disk is not the one that the node started with.
+    /// Durable on return; after a crash the file has the old stamp or the new one. Never creates the file:
+    /// without it the disk is not the one that the node started with.
     ///
     /// @return the stamp, which may have been higher already
     static MoldauVersion raiseStamp(LogStorage storage, Path directory, MoldauVersion level) throws IOException {

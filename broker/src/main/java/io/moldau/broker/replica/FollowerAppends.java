@@ -103,7 +103,7 @@ final class FollowerAppends {
 
     /// The log then replaces its segment, which takes fsyncs.
     private boolean beginsBeforeEmptyLog(BufferRecords records, long fetchOffset) {
-        if (records.sizeInBytes() < RecordBatch.HEADER_SIZE || log.view().logStartOffset() != fetchOffset) {
+        if (records.sizeInBytes() < RecordBatch.HEADER_SIZE || log.view().localLogStartOffset() != fetchOffset) {
             return false;
         }
         ByteBuffer batches = records.buffer();
@@ -207,13 +207,14 @@ final class FollowerAppends {
     /// only what it has fsynced.
     private void keepAcknowledged(FollowerTerm term, long offset) {
         LogView view = log.view();
-        long from = Math.max(offset, view.logStartOffset());
+        long from = Math.max(offset, view.localLogStartOffset());
         long suspectUpTo = fetchedFrom == term.leaderId() && !partition.flushes.mustForce()
                 ? view.logEndOffset()
                 : partition.highWatermark();
         // The stored high watermark trails by seconds after a kill, so it says nothing about a young log. A leader that
         // shares no record with such a log has probably lost its own.
-        boolean wholeEarlierLog = from == view.logStartOffset() && from < Math.min(endAtStart, view.logEndOffset());
+        boolean wholeEarlierLog =
+                from == view.localLogStartOffset() && from < Math.min(endAtStart, view.logEndOffset());
         if (from < suspectUpTo || wholeEarlierLog) {
             partition.services.replication().truncations().keep(log, from, term);
         }

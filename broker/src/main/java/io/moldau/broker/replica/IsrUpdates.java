@@ -6,8 +6,8 @@ import io.moldau.common.Errors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the followers of a [Partition] that this node leads, and proposes changes of its ISR. Every change happens
-/// inside the partition's mailbox.
+/// Tracks the followers of a [Partition] that this node leads, and proposes changes of its ISR. Every change
+/// happens inside the partition's mailbox.
 final class IsrUpdates {
 
     private final Partition partition;

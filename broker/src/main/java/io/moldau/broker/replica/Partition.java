@@ -27,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// A replica of one partition on this node: its log, its role, and who waits for it.
 ///
 /// Every mutation (role, append, truncation, high watermark) happens inside the mailbox, on whichever thread brings
-/// it, mostly the event loop that read the request. Reads take no lock: they look at what the mailbox has published.
+/// it, mostly the event loop that read the request. Reads take no lock: they look at what the mailbox has
+/// published.
 ///
-/// This class keeps the role, the mailbox, the high watermark and the waits. [LeaderAppends], [FollowerAppends],
-/// [PartitionReads], [IsrUpdates] and [PartitionFlushes] do the rest; other classes go through this one.
+/// This class keeps the role, the mailbox, the high watermark and the waits. [LeaderAppends],
+/// [FollowerAppends], [PartitionReads], [IsrUpdates] and [PartitionFlushes] do the rest; other classes go
+/// through this one.
 public final class Partition {
 
     /// What this replica is in one leader epoch.

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides when the records of a [Partition] are fsynced, and how far this replica counts until then. Its state is
-/// written inside the partition's mailbox.
+/// Decides when the records of a [Partition] are fsynced, and how far this replica counts until then. Its state
+/// is written inside the partition's mailbox.
 final class PartitionFlushes {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);

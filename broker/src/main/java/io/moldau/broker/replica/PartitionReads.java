@@ -16,8 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a [Partition] for consumers and followers, from the tail cache or the log. Any thread, without a lock: the
-/// high watermark is read first and the log's view after it, so that a view is never older than its high watermark.
+/// Reads a [Partition] for consumers and followers, from the tail cache or the log. Any thread, without a lock:
+/// the high watermark is read first and the log's view after it, so that a view is never older than its high
+/// watermark.
 final class PartitionReads {
 
     /// So many of the latest bytes may be in the tail cache.

@@ -4,8 +4,8 @@ import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.replica.fetch.LeaderEndpoint;
 import io.moldau.common.Endpoint;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.scrub.SoundRecords;
+import io.moldau.log.segment.SegmentedLog;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -59,7 +59,7 @@ public final class ReplicaRecords implements SoundRecords {
     }
 
     @Override
-    public @Nullable ByteBuffer fetch(PartitionLog log, long offset, long upTo) {
+    public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
         MetadataImage now = image.get();
         TopicImage topic = now.topics().topic(log.topicPartition().topic());
@@ -98,7 +98,7 @@ public final class ReplicaRecords implements SoundRecords {
         }
     }
 
-    private @Nullable ByteBuffer fetch(PartitionLog log, Endpoint endpoint, long offset, long upTo) {
+    private @Nullable ByteBuffer fetch(SegmentedLog log, Endpoint endpoint, long offset, long upTo) {
         var request = new FetchRequestData()
                 .setMaxWaitMs(0)
                 .setMinBytes(0)

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The files of a node that has had transactions, compaction, a move between directories and a metadata snapshot.
+/// The files of a node that has had transactions, compaction, a move between directories and a metadata
+/// snapshot.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FileFormatsTest {
 

@@ -1,8 +1,8 @@
 package io.moldau.log.clean;
 
 import io.moldau.common.time.Durations;
-import io.moldau.log.BatchReader;
 import io.moldau.log.producer.LastBatch;
+import io.moldau.log.segment.RecordScanner;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.BatchPayload;
@@ -53,7 +53,7 @@ final class BatchFilter {
     private final Map<Long, LastBatch> lastBatches;
     private final long deleteRetentionMs;
     private final long nowMs;
-    private final BatchReader reader;
+    private final RecordScanner reader;
     private final RecordKey keys = new RecordKey();
     private BitSet retained = new BitSet();
     private boolean behindUnreadable;
@@ -65,7 +65,7 @@ final class BatchFilter {
             Map<Long, LastBatch> lastBatches,
             long deleteRetentionMs,
             long nowMs,
-            BatchReader reader) {
+            RecordScanner reader) {
         this.reader = reader;
         this.newest = newest;
         this.knownUpTo = knownUpTo;

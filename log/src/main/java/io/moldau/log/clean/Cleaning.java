@@ -1,13 +1,12 @@
 package io.moldau.log.clean;
 
-import io.moldau.log.BatchReader;
-import io.moldau.log.CleaningView;
-import io.moldau.log.LogConfig;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.recovery.BatchScan;
 import io.moldau.log.recovery.ControlBatches;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.RecordScanner;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.segment.SegmentedLog;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
@@ -46,6 +45,9 @@ public final class Cleaning {
         }
     }
 
+    /// What compaction needs of the topic's settings.
+    public record Settings(long deleteRetentionMs, int segmentBytes, int segmentIndexBytes, int indexIntervalBytes) {}
+
     /// How it ended.
     public sealed interface Result {
 
@@ -58,14 +60,14 @@ public final class Cleaning {
 
     private static final Result ENDED = new Result.Ended();
 
-    private final PartitionLog log;
-    private final CleaningView view;
-    private final LogConfig config;
+    private final SegmentedLog log;
+    private final SegmentSet view;
+    private final Settings config;
     private final Workspace workspace;
     private final CleaningPace pace;
     private final long nowMs;
     private final OffsetMap newest;
-    private final BatchReader reader;
+    private final RecordScanner reader;
     private final RecordKey key = new RecordKey();
     private boolean unreadableReported;
 
@@ -78,18 +80,20 @@ public final class Cleaning {
 
     /// @param nowMs the wall clock, against which the age of tombstones is measured
     public Cleaning(
-            PartitionLog log,
-            CleaningView view,
+            SegmentedLog log,
+            SegmentSet view,
+            Settings config,
+            RecordScanner reader,
             CleanerConfig cleaner,
             Workspace workspace,
             CleaningPace pace,
             long nowMs) {
         this.log = log;
         this.view = view;
-        this.config = log.config();
+        this.config = config;
         this.workspace = workspace;
         this.pace = pace;
-        this.reader = new BatchReader(log.recordMemory().decompression());
+        this.reader = reader;
         this.nowMs = nowMs;
         this.newest = new OffsetMap(cleaner.mapBytes(), cleaner.mapLoadFactor());
     }

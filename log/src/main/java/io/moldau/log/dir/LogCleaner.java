@@ -3,7 +3,7 @@ package io.moldau.log.dir;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
-import io.moldau.log.CleaningView;
+import io.moldau.log.BatchReader;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
@@ -11,6 +11,7 @@ import io.moldau.log.clean.Cleaning;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.clean.CleaningPolicy;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -142,10 +143,11 @@ public final class LogCleaner {
         try {
             // Most logs can be passed over without opening their files.
             if (!log.hasFiles()
-                    || log.view().activeSegmentBaseOffset() <= Math.max(log.cleanedUpTo(), log.logStartOffset())) {
+                    || log.view().activeSegmentBaseOffset()
+                            <= Math.max(log.cleanedUpTo(), log.view().localLogStartOffset())) {
                 return null;
             }
-            try (var view = log.viewForCleaning()) {
+            try (var view = log.pinSegments()) {
                 return view == null ? null : look(log, view, nowMs);
             }
         } catch (StorageException e) {
@@ -157,15 +159,15 @@ public final class LogCleaner {
         }
     }
 
-    private static CleaningPolicy.Verdict look(PartitionLog log, CleaningView view, long nowMs) throws IOException {
+    private static CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
         var config = log.config();
         var policy = new CleaningPolicy(
                 config.minCleanableDirtyRatio(), config.minCompactionLagMs(), config.maxCompactionLagMs());
         return policy.look(
                 view.segments().stream().map(SegmentLook::new).toList(),
                 view.cleanedUpTo(),
-                view.view().logStartOffset(),
-                view.view().logEndOffset(),
+                view.localLogStartOffset(),
+                view.logEndOffset(),
                 view.lastStableOffset(),
                 nowMs);
     }
@@ -224,13 +226,21 @@ public final class LogCleaner {
             Cleaning.Workspace workspace,
             CleaningPace pace)
             throws IOException {
-        try (var view = log.viewForCleaning()) {
+        try (var view = log.pinSegments()) {
             if (view == null) {
                 return upTo;
             }
             long began = time.nanoseconds();
             try {
-                var result = new Cleaning(log, view, config, workspace, pace, time.milliseconds()).run(from, upTo);
+                var topic = log.config();
+                var settings = new Cleaning.Settings(
+                        topic.deleteRetentionMs(),
+                        topic.segmentBytes(),
+                        topic.segmentIndexBytes(),
+                        topic.indexIntervalBytes());
+                var reader = new BatchReader(log.recordMemory().decompression());
+                var result = new Cleaning(log, view, settings, reader, config, workspace, pace, time.milliseconds())
+                        .run(from, upTo);
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;
                     case Cleaning.Result.Done done -> {

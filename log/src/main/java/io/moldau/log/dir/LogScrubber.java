@@ -96,7 +96,10 @@ public final class LogScrubber {
     private void mend(PartitionLog log, SoundRecords source, CleaningPace pace) {
         var damage = log.damages().getFirst();
         try {
-            switch (new Mending(log, source, pace).mend(damage)) {
+            if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
+                log.roll();
+            }
+            switch (new Mending(log, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     LOG.info(

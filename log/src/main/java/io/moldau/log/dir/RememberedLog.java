@@ -48,7 +48,7 @@ final class RememberedLog {
         // The files have it all, and keep it unless the machine fails.
         durableUpTo = known.logEndOffset();
         digest = summary.opening().digest();
-        logStartOffset = known.logStartOffset();
+        logStartOffset = known.localLogStartOffset();
         dirty = false;
         foreign &= known.recoveryPoint() < known.logEndOffset();
     }

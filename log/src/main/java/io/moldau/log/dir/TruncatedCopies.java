@@ -1,9 +1,9 @@
 package io.moldau.log.dir;
 
-import io.moldau.log.CleaningView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class TruncatedCopies {
         }
         // Under this name the next start deletes what a crash leaves unfinished.
         Path unfinished = log.logDir().resolve(name + "-delete");
-        try (CleaningView view = log.viewForCleaning()) {
+        try (SegmentSet view = log.pinSegments()) {
             storage.deleteTree(unfinished);
             storage.createDirectories(unfinished);
             if (view != null) {

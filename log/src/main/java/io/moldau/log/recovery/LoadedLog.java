@@ -8,6 +8,7 @@ import java.util.List;
 /// A partition's log as its files are, all of it sound.
 ///
 /// @param segments in order; the last one is the one to append to; none if nothing was ever written
+/// @param logStartOffset the local one
 /// @param epochsChanged whether the epoch file no longer says what `epochs` does
 /// @param newestSnapshotOffset of the producer snapshot nearest to the end, -1 if there is none
 /// @param bytesScanned how much was read to check it

@@ -1,6 +1,5 @@
 package io.moldau.log.recovery;
 
-import io.moldau.log.LogView;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
@@ -12,7 +11,7 @@ import java.util.List;
 /// whose they are. Remembered apart from them.
 ///
 /// @param epochs of the history from the log's start to its end
-/// @param logStartOffset the log's start then; segments before the one that holds it do not count,
+/// @param logStartOffset the local log start then; segments before the one that holds it do not count,
 ///     since they may be deleted at any time
 /// @param aborted the sum over all aborted transactions, see [TransactionIndex#digest]
 /// @param sealed the sum over the segments that are not written to any more, by base offset and
@@ -32,17 +31,22 @@ public record LogDigest(
     static final long SEALED_UNKNOWN = Long.MIN_VALUE;
 
     /// @param segments the last one is written to
-    public static LogDigest of(List<LogSegment> segments, LeaderEpochHistory history, LogView view, ByteBuffer scratch)
+    public static LogDigest of(
+            List<LogSegment> segments,
+            LeaderEpochHistory history,
+            long logStartOffset,
+            long logEndOffset,
+            ByteBuffer scratch)
             throws IOException {
-        var epochs = of(history.truncateFromEnd(view.logEndOffset()).truncateFromStart(view.logStartOffset()));
+        var epochs = of(history.truncateFromEnd(logEndOffset).truncateFromStart(logStartOffset));
         if (segments.isEmpty()) {
-            return new LogDigest(epochs, view.logStartOffset(), 0, 0, -1, -1, 0);
+            return new LogDigest(epochs, logStartOffset, 0, 0, -1, -1, 0);
         }
-        var counted = from(segments, view.logStartOffset());
+        var counted = from(segments, logStartOffset);
         var active = segments.getLast();
         return new LogDigest(
                 epochs,
-                view.logStartOffset(),
+                logStartOffset,
                 aborted(counted, Long.MAX_VALUE),
                 sealed(counted, active.baseOffset()),
                 active.baseOffset(),

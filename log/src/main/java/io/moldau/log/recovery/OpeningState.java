@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clean whether nothing was written since the files were last known to be sound
 /// @param soundUpTo everything below this offset needs no check of its checksums
 /// @param durableUpTo everything below this offset must be there; 0 if nothing is known
-/// @param logStartOffset from the checkpoint, 0 if there is none
+/// @param logStartOffset the local one, which the segments must reach; from the checkpoint, 0 if there is none
 /// @param gapsAreLosses whether a hole between segments means that bytes were lost; in a directory
 ///     another program wrote it may be the work of compaction
 /// @param complete whether every change of where the log begins was noted, so that a first segment

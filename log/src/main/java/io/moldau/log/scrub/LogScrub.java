@@ -1,10 +1,9 @@
 package io.moldau.log.scrub;
 
-import io.moldau.log.CleaningView;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.CheckedRegions;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,19 +23,17 @@ public final class LogScrub {
 
     /// @return how many bytes were read; -1 if the pace ended it
     /// @throws IOException if the disk fails
-    public long scrub(PartitionLog log) throws IOException {
-        try (var view = log.viewForCleaning()) {
+    public long scrub(ScrubbedLog log) throws IOException {
+        try (var view = log.pinSegments()) {
             if (view == null) {
                 return 0;
             }
             long bytes = 0;
             var segments = view.segments();
             for (int i = 0; i < segments.size(); i++) {
-                boolean last = i == segments.size() - 1;
-                int size = last ? view.activeSize() : segments.get(i).sizeInBytes();
-                long endOffset =
-                        last ? view.view().logEndOffset() : segments.get(i + 1).baseOffset();
-                if (endOffset <= view.view().logStartOffset()) {
+                int size = view.sizeOf(i);
+                long endOffset = view.endOf(i);
+                if (endOffset <= view.localLogStartOffset()) {
                     // It goes with the next retention.
                     continue;
                 }
@@ -49,9 +46,9 @@ public final class LogScrub {
         }
     }
 
-    private boolean scrub(PartitionLog log, CleaningView view, LogSegment segment, int size, long endOffset)
+    private boolean scrub(ScrubbedLog log, SegmentSet view, LogSegment segment, int size, long endOffset)
             throws IOException {
-        var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, log.leaderEpochs()), buffer);
+        var check = new SegmentCheck(segment, new SegmentCheck.Bounds(size, endOffset, view.leaderEpochs()), buffer);
         var indexes = segment.checkIndexes();
         var found = new ArrayList<Damage>();
         int regionStart = 0;

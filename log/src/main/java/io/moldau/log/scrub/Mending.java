@@ -1,10 +1,10 @@
 package io.moldau.log.scrub;
 
-import io.moldau.log.CleaningView;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.segment.SegmentedLog;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
@@ -28,44 +28,43 @@ public final class Mending {
 
     private static final int CHUNK = 256 << 10;
 
-    private final PartitionLog log;
+    private final SegmentedLog log;
+    private final int indexIntervalBytes;
     private final SoundRecords source;
     private final CleaningPace pace;
     private final ByteBuffer checking = ByteBuffer.allocateDirect(CHUNK);
     private final ByteBuffer copy = ByteBuffer.allocateDirect(CHUNK);
 
-    public Mending(PartitionLog log, SoundRecords source, CleaningPace pace) {
+    public Mending(SegmentedLog log, int indexIntervalBytes, SoundRecords source, CleaningPace pace) {
         this.log = log;
+        this.indexIntervalBytes = indexIntervalBytes;
         this.source = source;
         this.pace = pace;
     }
 
-    /// Mends the segment that the damage is in.
+    /// Mends the segment that the damage is in, which must not be the active one.
     ///
     /// @throws IOException if the disk fails
     public Outcome mend(Damage damage) throws IOException {
-        if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
-            log.roll();
-        }
-        try (var view = log.viewForCleaning()) {
+        try (var view = log.pinSegments()) {
             if (view == null) {
                 return Outcome.LATER;
             }
             var segments = view.segments();
             for (int i = 0; i + 1 < segments.size(); i++) {
                 if (segments.get(i).baseOffset() == damage.segment()) {
-                    return mend(view, segments.get(i), segments.get(i + 1).baseOffset());
+                    return mend(view, segments.get(i), view.endOf(i));
                 }
             }
             return Outcome.LATER;
         }
     }
 
-    private Outcome mend(CleaningView view, LogSegment segment, long endOffset) throws IOException {
+    private Outcome mend(SegmentSet view, LogSegment segment, long endOffset) throws IOException {
         var mended = log.createCleaned(segment.baseOffset());
         boolean used = false;
         try {
-            var outcome = write(segment, mended, endOffset);
+            var outcome = write(view, segment, mended, endOffset);
             if (outcome == Outcome.MENDED) {
                 var aborted = segment.transactionIndex().cursor(Long.MIN_VALUE);
                 for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
@@ -86,9 +85,9 @@ public final class Mending {
         }
     }
 
-    private Outcome write(LogSegment segment, LogSegment mended, long endOffset) throws IOException {
+    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {
         var check = new SegmentCheck(
-                segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, log.leaderEpochs()), checking);
+                segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()), checking);
         int copyFrom = 0;
         while (true) {
             if (check.next()) {
@@ -101,7 +100,7 @@ public final class Mending {
                         check.maxTimestamp(),
                         position,
                         size,
-                        log.config().indexIntervalBytes());
+                        indexIntervalBytes);
                 if (check.nextPosition() - copyFrom >= CHUNK) {
                     copy(segment, copyFrom, check.nextPosition(), mended);
                     copyFrom = check.nextPosition();
@@ -162,7 +161,7 @@ public final class Mending {
             var batches = new RecordBatches(fetched.duplicate());
             while (batches.tryNext() == RecordBatches.Step.BATCH) {
                 RecordBatch batch = batches.batch();
-                mended.index(batch, position, log.config().indexIntervalBytes());
+                mended.index(batch, position, indexIntervalBytes);
                 position += batch.sizeInBytes();
                 next = batch.nextOffset();
             }

@@ -1,6 +1,6 @@
 package io.moldau.log.scrub;
 
-import io.moldau.log.PartitionLog;
+import io.moldau.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ public interface SoundRecords {
     ///
     /// @return null if no copy can be asked, or none reaches that far
     @Nullable
-    ByteBuffer fetch(PartitionLog log, long offset, long upTo);
+    ByteBuffer fetch(SegmentedLog log, long offset, long upTo);
 
     /// The bytes of the last fetch are no longer needed.
     default void release() {}

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the [SegmentIndexes] of a [LogSegment] true to its records: enters new batches, loads and checks the index
-/// files on first use, and rebuilds them where they are missing or wrong.
+/// Keeps the [SegmentIndexes] of a [LogSegment] true to its records: enters new batches, loads and checks the
+/// index files on first use, and rebuilds them where they are missing or wrong.
 ///
 /// Batches are entered under the log's append lock. Any thread may cause the loading, which happens once.
 final class SegmentIndexer {

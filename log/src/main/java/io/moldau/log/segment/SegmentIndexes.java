@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The offset, time and transaction index of one segment. They can be searched without the segment's records.
 ///
-/// No checksum covers an entry of the offset or time index, so a reader must check the batch that an entry leads to.
-/// Any thread may search. Those of a [LogSegment] are changed by its [SegmentIndexer], under the log's append lock.
+/// No checksum covers an entry of the offset or time index, so a reader must check the batch that an entry
+/// leads to. Any thread may search. Those of a [LogSegment] are changed by its [SegmentIndexer], under the
+/// log's append lock.
 public final class SegmentIndexes implements Closeable {
 
     private final long baseOffset;

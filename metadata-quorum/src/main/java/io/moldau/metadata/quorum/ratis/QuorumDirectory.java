@@ -43,8 +43,8 @@ public final class QuorumDirectory {
     private boolean opened;
     private volatile boolean voter;
 
-    /// The level whose formats may be written here. It is stored as the version of `quorum.properties`, which every
-    /// release checks. Written under this object's lock.
+    /// The level whose formats may be written here. It is stored as the version of `quorum.properties`, which
+    /// every release checks. Written under this object's lock.
     private volatile MoldauVersion stamp = MoldauVersion.OLDEST;
 
     private boolean stampFailing;

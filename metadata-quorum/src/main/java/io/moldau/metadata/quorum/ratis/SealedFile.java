@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /// A small file beside the log that shows whether it is whole and whose it is. It says a second time, and with a
 /// checksum, what Ratis writes without one.
 ///
-///     CRC-32C of all that follows (4 bytes)  id of the voter's directory (16)  version (1)  length (3)  content
+///     CRC-32C of all that follows (4 bytes)  id of the voter's directory (16)  version (1)  length (3)
+///     content
 final class SealedFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(SealedFile.class);

@@ -7,10 +7,10 @@ import java.util.Optional;
 
 /// Every kind of file in a data directory, with the version that is written at each level of `moldau.version`.
 ///
-/// To change a format, add a level, give the format its new version from that level on, and have the writer pass its
-/// directory's stamp to [#version(MoldauVersion)]. The stamp, not the metadata, says what may be written: raising it
-/// can fail, and it is what keeps older releases out. A version stays at its place in the file, under the same
-/// checksum.
+/// To change a format, add a level, give the format its new version from that level on, and have the writer
+/// pass its directory's stamp to [#version(MoldauVersion)]. The stamp, not the metadata, says what may be
+/// written: raising it can fail, and it is what keeps older releases out. A version stays at its place in the
+/// file, under the same checksum.
 public enum FileFormat {
     /// Includes the formula of the log digests in it.
     LOG_JOURNAL("moldau-log-checkpoint|moldau-log-journal-\\d+", 1, 1),
