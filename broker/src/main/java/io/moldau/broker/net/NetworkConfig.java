@@ -95,23 +95,6 @@ public record NetworkConfig(
         maxConnectionsPerIpOverrides = Map.copyOf(maxConnectionsPerIpOverrides);
     }
 
-    public NetworkConfig withEventLoops(int loops) {
-        return new NetworkConfig(
-                loops,
-                maxConnections,
-                maxConnectionsPerIp,
-                maxConnectionsPerIpOverrides,
-                idleMs,
-                requestMaxBytes,
-                requestMemoryBytes,
-                maxRequestsInFlight,
-                maxPendingResponseBytes,
-                receiveBufferBytes,
-                sendBufferBytes,
-                backlog,
-                strangers);
-    }
-
     /// With a limit on requests of at least `bytes`.
     public NetworkConfig withRequestsOfAtLeast(int bytes) {
         return new NetworkConfig(

@@ -237,9 +237,4 @@ public final class CoordinatorQuestions {
             default -> asked.answer().accept(error);
         }
     }
-
-    /// How many questions are open at coordinators, or wait for their turn there.
-    synchronized int coordinatorsAsked() {
-        return links.size();
-    }
 }

@@ -1,6 +1,5 @@
 package io.moldau.log.segment;
 
-import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -47,18 +46,6 @@ public final class BatchHeader {
                 && length >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
                 && length <= end - position - RecordBatch.LOG_OVERHEAD
                 && chunk.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET) >= 0;
-    }
-
-    /// For who has gone from batch to batch as far as [#moveTo] let it.
-    ///
-    /// @param position where that was
-    /// @param end up to where the file holds whole batches
-    /// @throws CorruptLogException if it was not that end
-    public void requireEnd(int position, int end) throws CorruptLogException {
-        if (position < end) {
-            throw new CorruptLogException("'" + file.path() + "' is damaged at byte " + position
-                    + ": no batch begins there. " + CorruptLogException.REMEDY);
-        }
     }
 
     public int position() {

@@ -150,11 +150,6 @@ public final class ClassicGroup implements Group {
         return CONSUMER_PROTOCOL_TYPE.equals(protocolType);
     }
 
-    /// Whether the group only stores offsets of a consumer that assigns partitions to itself.
-    boolean isSimple() {
-        return is(ClassicGroupState.EMPTY) && pendingJoinMembers.isEmpty() && protocolType == null;
-    }
-
     @Override
     public int size() {
         return members.size();
