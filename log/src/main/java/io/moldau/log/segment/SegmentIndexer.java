@@ -157,10 +157,10 @@ final class SegmentIndexer {
             // The last entry must lead to the batch it speaks of, else the file belongs to another one.
             var header = segment.headers(scratch);
             rebuild = !header.moveTo(indexes.offsets.lastValue(), segment.sizeInBytes())
-                    || !isWithin(header, baseOffset + indexes.offsets.lastKey())
+                    || (!isWithin(header, baseOffset + indexes.offsets.lastKey())
                             && (!isOneBitOff(header)
                                     || followsOn(header.position(), header.baseOffset())
-                                    || indexes.isTimed(header.lastOffset(), header.maxTimestamp()));
+                                    || indexes.isTimed(header.lastOffset(), header.maxTimestamp())));
         }
         if (!rebuild && indexes.times.count() > 0) {
             rebuild = fitOf(new SparseIndex.Entry(indexes.times.lastKey(), indexes.times.lastValue()), scratch)
