@@ -25,6 +25,7 @@ import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,8 @@ public record ConsumerGroup(
         ///
         /// @param intervalMs the shortest time between two assignments; 0 for none
         boolean isAssignmentDue(int intervalMs, long nowMs) {
-            return group > assignment && (intervalMs == 0 || assignedAtMs == 0 || assignedAtMs + intervalMs <= nowMs);
+            // A time in the future comes from a clock that was set back, or from that of another coordinator.
+            return group > assignment && (assignedAtMs == 0 || Math.abs(nowMs - assignedAtMs) >= intervalMs);
         }
     }
 

@@ -336,7 +336,7 @@ final class ConsumerGroupPlanner {
             lastMs = Math.max(lastMs, resolved.atMs());
             lastOffset = Math.min(lastOffset, resolved.metadataOffset());
         }
-        if (lastMs != Long.MIN_VALUE && nowMs <= lastMs + config.regexMinRefreshIntervalMs()) {
+        if (lastMs != Long.MIN_VALUE && Math.abs(nowMs - lastMs) <= config.regexMinRefreshIntervalMs()) {
             return;
         }
         boolean isOld = lastMs != Long.MIN_VALUE && nowMs >= lastMs + config.regexRefreshIntervalMs();

@@ -263,7 +263,7 @@ final class ShareGroups {
     private void found(GroupDraft<ShareGroup> draft, Reply<InitializeShareGroupStateRequestData> founder, long nowMs) {
         var group = draft.group();
         long sinceMs = memory.foundingSinceMs(draft.groupId());
-        boolean again = sinceMs < 0 || sinceMs + config.initializeRetryIntervalMs() <= nowMs;
+        boolean again = sinceMs < 0 || Math.abs(nowMs - sinceMs) >= config.initializeRetryIntervalMs();
         var missing = missing(group, again);
         if (missing.isEmpty()) {
             return;
