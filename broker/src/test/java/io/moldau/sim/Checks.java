@@ -1,8 +1,6 @@
 package io.moldau.sim;
 
-import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.runtime.KeyHash;
-import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -27,7 +25,11 @@ final class Checks {
     private final MetadataChecker metadata;
     private final GroupChecker groups;
     private final TransactionChecker transactions;
+    private final ShareChecker shares;
     private final Map<Partition, Watched> watched = new IdentityHashMap<>();
+
+    /// How many moves between log directories each running broker had completed at the last look.
+    private final Map<SimulatedNode, Long> moves = new HashMap<>();
 
     Checks(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -37,6 +39,7 @@ final class Checks {
         this.metadata = new MetadataChecker(cluster);
         this.groups = new GroupChecker(cluster);
         this.transactions = new TransactionChecker(cluster);
+        this.shares = new ShareChecker(cluster);
     }
 
     LogChecker logs() {
@@ -53,6 +56,10 @@ final class Checks {
 
     TransactionChecker transactions() {
         return transactions;
+    }
+
+    ShareChecker shares() {
+        return shares;
     }
 
     GroupChecker groups() {
@@ -73,6 +80,11 @@ final class Checks {
 
     private void look(SimulatedNode node, SimulatedNode.Broker broker) {
         metadata.look(node, broker);
+        long moved = broker.view().moves().completed();
+        if (moved > moves.getOrDefault(node, 0L)) {
+            moves.put(node, moved);
+            cluster.log().note(node, "replica moved", "", moved);
+        }
         if (cluster.operator() != null) {
             // An operator can destroy committed records, which the checkers below rule out.
             return;
@@ -88,6 +100,9 @@ final class Checks {
             logs.look(node, it.id(), partition, it.log());
             if (first) {
                 logs.mirror(node.id(), it.id()).isHere();
+                if (!broker.view().logs().recovery().isDone()) {
+                    cluster.log().note(node, "serves during recovery", it.id().topicPartition());
+                }
             }
             leaders.look(node, it.id(), partition, it.leader());
         }
@@ -111,6 +126,7 @@ final class Checks {
     void crashed(SimulatedNode node, boolean lostPower) {
         logs.crashed(node, lostPower);
         watched.values().removeIf(it -> it.node() == node);
+        moves.remove(node);
         metadata.crashed(node);
     }
 
@@ -134,7 +150,7 @@ final class Checks {
     }
 
     static boolean isInternal(TopicIdPartition partition) {
-        return partition.topic().equals(OffsetsTopic.NAME) || partition.topic().equals(TransactionsTopic.NAME);
+        return Scenario.isInternal(partition.topic());
     }
 
     /// Whether the node leads the partition, as committed. One that led it before may not know so yet, and answer.

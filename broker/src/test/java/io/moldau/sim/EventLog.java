@@ -1,8 +1,10 @@
 package io.moldau.sim;
 
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ final class EventLog {
 
     private final @Nullable Consumer<String> lines;
     private final ArrayDeque<Note> last = new ArrayDeque<>();
+    private final Set<String> kinds = new HashSet<>();
     private long nanos;
     private long hash = 0xcbf29ce484222325L;
 
@@ -43,6 +46,11 @@ final class EventLog {
 
     long hash() {
         return hash;
+    }
+
+    /// What has been noted at least once.
+    Set<String> kinds() {
+        return kinds;
     }
 
     /// The latest notes, oldest first.
@@ -74,6 +82,7 @@ final class EventLog {
         for (long value : values) {
             mix(value);
         }
+        kinds.add(what);
         var note = new Note(nanos, machine, what, details, values);
         last.addLast(note);
         if (last.size() > LAST) {

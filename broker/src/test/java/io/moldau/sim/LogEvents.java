@@ -4,6 +4,8 @@ import io.moldau.common.TopicPartition;
 /// Notes what a broker's logs report.
 import io.moldau.log.LogMetrics;
 import io.moldau.log.clean.CleaningStats;
+import io.moldau.log.scrub.Damage;
+import java.nio.file.Path;
 
 record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMetrics {
     @Override
@@ -14,5 +16,33 @@ record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMet
     @Override
     public void cleaningFailed(TopicPartition partition) {
         cluster.fail(node + " cannot compact " + partition, null);
+    }
+
+    @Override
+    public void recovered(TopicPartition partition, long bytesScanned, long bytesCut) {
+        cluster.log().note(node, "recovered", partition, bytesScanned, bytesCut);
+    }
+
+    @Override
+    public void scrubbed(long bytes, long nowMs) {
+        if (bytes > 0) {
+            cluster.log().note(node, "scrubbed", "", bytes);
+        }
+    }
+
+    @Override
+    public void damaged(TopicPartition partition, Damage damage) {
+        cluster.fail(node + " finds corrupt records in " + partition + ": " + damage, null);
+    }
+
+    @Override
+    public void directoryOffline(Path directory) {
+        SimulatedNode.Process process = node.process();
+        if (process == null || !process.hadFailingDisk()) {
+            cluster.fail(node + " takes " + directory + " offline, though its disk has not failed", null);
+        }
+        cluster.log().note(node, "directory offline", directory);
+        // The other directory goes on.
+        node.repairDisk();
     }
 }

@@ -68,6 +68,9 @@ final class MetadataChecker {
         for (int broker : delta.clusterDelta().changedBrokers()) {
             BrokerRegistration it = now.cluster().broker(broker);
             if (it != null) {
+                if (!it.fullLogDirs().isEmpty()) {
+                    cluster.log().note(cluster.node(broker), "reported full", "");
+                }
                 cluster.log()
                         .note(
                                 cluster.node(broker),

@@ -2,8 +2,10 @@ package io.moldau.sim;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.dir.LogDirState;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -43,6 +45,8 @@ final class Nemesis {
         cluster.network().healAll();
         for (SimulatedNode node : cluster.nodes()) {
             node.pauseUntil(0);
+            node.repairDisk();
+            replaceOfflineDirectory(node);
             if (cluster.scenario().isController(node.id())) {
                 cluster.quorum().reconnect(node.id());
             }
@@ -67,7 +71,7 @@ final class Nemesis {
     }
 
     private void trouble() {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(24)) {
             case 0, 1 -> crash(victim(), SimulatedNode.End.KILLED);
             case 2, 3, 14 ->
                 crash(
@@ -90,6 +94,9 @@ final class Nemesis {
             case 15, 16 -> stall();
             case 17 -> reassign();
             case 18 -> cluster.admin().electPreferredLeaders();
+            case 19 -> failDisk(victim());
+            case 20 -> fillDisk(randomNode());
+            case 21, 22 -> moveReplica();
             default -> {
                 cluster.log().note(null, "snapshot", "");
                 cluster.quorum().snapshotAndPurge();
@@ -166,7 +173,56 @@ final class Nemesis {
         cluster.admin().reassign(it.id().topicPartition(), List.copyOf(brokers.subList(0, replicas)));
     }
 
-    /// A node ended in order; somebody starts it again.
+    /// The broker loses the log directory that it next writes to, and ends if that is its only one.
+    private void failDisk(SimulatedNode node) {
+        SimulatedNode.Process process = node.process();
+        if (process == null || process.broker() == null || !cluster.scenario().survivesAnyKill()) {
+            return;
+        }
+        boolean writes = random.nextBoolean();
+        cluster.log().note(node, "disk fails", writes ? "writes" : "fsyncs");
+        process.failDisk(writes, 1 + random.nextInt(20));
+        scheduler.after(nanos(1_000, 6_000), node, "repair", () -> {
+            node.repairDisk();
+            replaceOfflineDirectory(node);
+        });
+    }
+
+    /// A directory stays offline until its broker is restarted.
+    private void replaceOfflineDirectory(SimulatedNode node) {
+        SimulatedNode.Process process = node.process();
+        SimulatedNode.Broker broker = process == null ? null : process.broker();
+        if (broker != null
+                && broker.view().logs().directories().stream().anyMatch(LogDirState.Offline.class::isInstance)) {
+            crash(node, SimulatedNode.End.KILLED);
+        }
+    }
+
+    /// Often so full that writes fail before the broker has noticed.
+    private void fillDisk(SimulatedNode node) {
+        if (node.isRunning() && cluster.scenario().isBroker(node.id())) {
+            int freeBytes = random.nextInt(SimulatedSettings.FULL_BYTES);
+            cluster.log().note(node, "disk fills", "", freeBytes);
+            node.fillDisk(freeBytes);
+            scheduler.after(nanos(500, 4_000), node, "free space", node::repairDisk);
+        }
+    }
+
+    /// To one of its broker's log directories.
+    private void moveReplica() {
+        List<Placed> all = placed();
+        if (cluster.scenario().directories() == 1 || all.isEmpty()) {
+            return;
+        }
+        Placed it = all.get(random.nextInt(all.size()));
+        Path target = random.nextBoolean() ? SimulatedNode.DISK : SimulatedNode.SECOND_DISK;
+        for (int broker : it.registration().replicas()) {
+            cluster.log().note(cluster.node(broker), "move", it.id().topicPartition() + " to " + target);
+            cluster.admin().moveReplica(broker, it.id().topicPartition(), target);
+        }
+    }
+
+    /// A node ended by itself; somebody starts it again.
     void stopped(SimulatedNode node) {
         startLater(node, active ? 4_000 : 100);
     }
@@ -234,7 +290,7 @@ final class Nemesis {
 
     private void crashAll() {
         Scenario scenario = cluster.scenario();
-        if (!scenario.syncs() && scenario.losesPower()) {
+        if (!scenario.survivesAnyKill()) {
             return;
         }
         SimulatedNode.End end =

@@ -10,7 +10,7 @@ public final class Replay {
     private Replay() {}
 
     static String command(long seed) {
-        return "./mvnw test -pl broker -am -Dtest=SimulationTest#everySeedHolds -Dmoldau.seed=" + seed
+        return "mvn test -pl broker -am -Dtest=SimulationTest#everySeedHolds -Dmoldau.seed=" + seed
                 + " -Dmoldau.trace=true -Dsurefire.failIfNoSpecifiedTests=false";
     }
 

@@ -1,8 +1,8 @@
 package io.moldau.sim;
 
 import io.moldau.broker.coordinator.group.GroupCoordinatorConfig;
-import io.moldau.broker.coordinator.group.OffsetsTopic;
-import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.broker.coordinator.group.ShareGroupConfig;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.broker.replica.Durability;
 import io.moldau.broker.replica.TopicSettings;
 import io.moldau.log.LogConfig;
@@ -28,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 /// @param transactors how many transactional ids are used, each by two that fence each other; 0 if there are
 ///     no transactions
 /// @param compacts whether the topics of groups and of transactions are compacted all the time
+/// @param shareConsumers how many members a share group has; 0 if there is none
+/// @param directories how many log directories each broker has
 /// @param family who causes the faults
 record Scenario(
         int controllers,
@@ -44,6 +46,8 @@ record Scenario(
         int members,
         int transactors,
         boolean compacts,
+        int shareConsumers,
+        int directories,
         Family family) {
 
     /// Who causes the faults; each has a range of seeds.
@@ -99,7 +103,7 @@ record Scenario(
             GroupCoordinatorConfig.DEFAULTS.offsetCommitTimeoutMs(),
             GroupCoordinatorConfig.DEFAULTS.maxPendingMembers(),
             GroupCoordinatorConfig.DEFAULTS.consumer(),
-            GroupCoordinatorConfig.DEFAULTS.share());
+            new ShareGroupConfig(100, 2_000));
 
     static Scenario of(long seed, SplittableRandom random) {
         Scenario drawn = draw(random);
@@ -131,6 +135,8 @@ record Scenario(
                 random.nextBoolean() ? 0 : 2 + random.nextInt(2),
                 random.nextBoolean() ? 0 : 1 + random.nextInt(2),
                 random.nextInt(3) > 0,
+                random.nextInt(3) == 0 ? 2 : 0,
+                random.nextInt(3) == 0 ? 2 : 1,
                 Family.NEMESIS);
     }
 
@@ -151,6 +157,8 @@ record Scenario(
                 0,
                 0,
                 false,
+                0,
+                1,
                 Family.AMBUSH);
     }
 
@@ -171,6 +179,8 @@ record Scenario(
                 0,
                 0,
                 false,
+                0,
+                1,
                 Family.OPERATOR);
     }
 
@@ -195,13 +205,18 @@ record Scenario(
         return combined ? node < brokers : node >= controllers;
     }
 
-    private static boolean isInternal(String topic) {
-        return topic.equals(OffsetsTopic.NAME) || topic.equals(TransactionsTopic.NAME);
+    /// Whether any broker may be killed at any time, as a failing disk does it.
+    boolean survivesAnyKill() {
+        return syncs() || !losesPower;
+    }
+
+    static boolean isInternal(String topic) {
+        return topic.startsWith("__");
     }
 
     /// Whether the topic's logs are compacted all the time.
     boolean isCompacted(String topic) {
-        return compacts && isInternal(topic);
+        return compacts && isInternal(topic) && !topic.equals(ShareStateTopic.NAME);
     }
 
     TopicSettings settings(String topic) {

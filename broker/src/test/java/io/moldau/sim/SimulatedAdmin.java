@@ -3,10 +3,13 @@ package io.moldau.sim;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
+import io.moldau.wire.message.AlterReplicaLogDirsRequestData;
+import io.moldau.wire.message.AlterReplicaLogDirsResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -16,7 +19,11 @@ import io.moldau.wire.message.DeleteTopicsRequestData.DeleteTopicState;
 import io.moldau.wire.message.DeleteTopicsResponseData;
 import io.moldau.wire.message.ElectLeadersRequestData;
 import io.moldau.wire.message.ElectLeadersResponseData;
+import io.moldau.wire.message.IncrementalAlterConfigsRequestData;
+import io.moldau.wire.message.IncrementalAlterConfigsResponseData;
+import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +43,8 @@ final class SimulatedAdmin extends SimulatedClient {
         record Reassign(TopicPartition partition, @Nullable List<Integer> replicas) implements Task {}
 
         record ElectPreferred() implements Task {}
+
+        record FromTheBeginning(String shareGroup) implements Task {}
     }
 
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -69,6 +78,23 @@ final class SimulatedAdmin extends SimulatedClient {
     void electPreferredLeaders() {
         tasks.add(new Task.ElectPreferred());
         next();
+    }
+
+    void readFromTheBeginning(String shareGroup) {
+        tasks.add(new Task.FromTheBeginning(shareGroup));
+        next();
+    }
+
+    /// Asks a broker once to move its replica to that log directory; it may refuse, or be down.
+    void moveReplica(int broker, TopicPartition partition, Path directory) {
+        var topic = new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                .setName(partition.topic())
+                .setPartitions(List.of(partition.partition()));
+        var target = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(directory.toString());
+        target.topics().add(topic);
+        var request = new AlterReplicaLogDirsRequestData();
+        request.dirs().add(target);
+        var _ = send(broker, ApiKey.ALTER_REPLICA_LOG_DIRS, 2, request, AlterReplicaLogDirsResponseData.class);
     }
 
     boolean isDone() {
@@ -117,6 +143,23 @@ final class SimulatedAdmin extends SimulatedClient {
                                     // A broker that is asked for is not registered, or what was there before is lost.
                                     Errors.INVALID_REPLICA_ASSIGNMENT));
                 });
+            case Task.FromTheBeginning(String group) -> {
+                var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                        .setResourceType(ConfigResource.Type.GROUP.code())
+                        .setResourceName(group);
+                resource.configs()
+                        .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                                .setName("share.auto.offset.reset")
+                                .setValue("earliest"));
+                var request = new IncrementalAlterConfigsRequestData();
+                request.resources().add(resource);
+                var _ = forward((short) 1, request).whenComplete((response, failure) -> {
+                    Errors error = response instanceof IncrementalAlterConfigsResponseData altered
+                            ? Errors.forCode(altered.responses().getFirst().errorCode())
+                            : error(failure);
+                    done(task, error, Set.of());
+                });
+            }
             case Task.ElectPreferred() -> {
                 var request = new ElectLeadersRequestData()
                         .setElectionType((byte) 0)

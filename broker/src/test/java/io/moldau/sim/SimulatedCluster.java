@@ -51,6 +51,7 @@ final class SimulatedCluster {
     private final List<SimulatedCommitter> committers = new ArrayList<>();
     private final List<SimulatedMember> members = new ArrayList<>();
     private final List<SimulatedTransactor> transactors = new ArrayList<>();
+    private final List<SimulatedShareConsumer> shareConsumers = new ArrayList<>();
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
     private @Nullable SimulatedNode spare;
@@ -200,6 +201,12 @@ final class SimulatedCluster {
 
     void pauseProducers(int seconds) {
         producers.forEach(it -> it.pauseUntil(scheduler.now() + TimeUnit.SECONDS.toNanos(seconds)));
+    }
+
+    /// A process has ended itself, as its last log directory failed.
+    void nodeHalted(SimulatedNode node) {
+        crash(node, SimulatedNode.End.KILLED);
+        nemesis.stopped(node);
     }
 
     /// A node ended in order.
@@ -352,6 +359,9 @@ final class SimulatedCluster {
 
     void createTopics() {
         scheduler.after(1_500_000_000, admin, "create topics", () -> {
+            if (scenario.shareConsumers() > 0) {
+                admin.readFromTheBeginning(SimulatedShareConsumer.GROUP);
+            }
             admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);
             if (scenario.transactors() > 0) {
                 admin.create(TransactionsTopic.NAME, Scenario.TRANSACTION_PARTITIONS);
@@ -402,6 +412,11 @@ final class SimulatedCluster {
             for (TopicIdPartition partition : scenario.transactors() > 0 ? partitions : List.<TopicIdPartition>of()) {
                 var consumer = new SimulatedConsumer(this, 10 + number++, partition, true);
                 consumers.add(consumer);
+                consumer.start();
+            }
+            for (int i = 0; i < scenario.shareConsumers(); i++) {
+                var consumer = new SimulatedShareConsumer(this, i, partitions);
+                shareConsumers.add(consumer);
                 consumer.start();
             }
             for (int i = 0; i < scenario.members(); i++) {
@@ -505,6 +520,11 @@ final class SimulatedCluster {
         String transactions = checks.transactions().complaint();
         if (transactions != null) {
             return transactions;
+        }
+        String shares =
+                shareConsumers.isEmpty() ? null : shareConsumers.getFirst().complaint();
+        if (shares != null) {
+            return shares;
         }
         return admin.isDone() ? null : "the admin has tasks left";
     }

@@ -39,9 +39,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +56,9 @@ final class SimulatedNode extends Machine {
     static final Uuid CLUSTER = new Uuid(1, 2);
     static final int PORT = 9092;
     static final Path DISK = Path.of("/disk");
-    private static final Path DIRECTORY_ID = DISK.resolve("directory-id");
+
+    /// A second log directory on the same simulated disk.
+    static final Path SECOND_DISK = Path.of("/second");
 
     private final SimulatedCluster cluster;
     private final Scenario scenario;
@@ -111,18 +115,36 @@ final class SimulatedNode extends Machine {
     void start() {
         if (process == null) {
             cluster.network().powered(id());
+            repairDisk();
             process = new Process();
         }
     }
 
     /// Stored in the directory, so a copy has the same id and a wiped disk gets a new one.
-    private Uuid directoryId() throws IOException {
-        if (!disk.exists(DIRECTORY_ID)) {
-            disk.createDirectories(DISK);
-            disk.syncDirectory(DISK.getRoot());
-            disk.replace(DIRECTORY_ID, Uuid.random(random).toString().getBytes(StandardCharsets.UTF_8), true);
+    private Map<Path, Uuid> directoryIds() throws IOException {
+        Map<Path, Uuid> ids = new LinkedHashMap<>();
+        for (Path directory : config.logDirs()) {
+            Path file = directory.resolve("directory-id");
+            if (!disk.exists(file)) {
+                disk.createDirectories(directory);
+                disk.syncDirectory(directory.getRoot());
+                disk.replace(file, Uuid.random(random).toString().getBytes(StandardCharsets.UTF_8), true);
+            }
+            ids.put(directory, Uuid.fromString(new String(disk.readAll(file), StandardCharsets.UTF_8)));
         }
-        return Uuid.fromString(new String(disk.readAll(DIRECTORY_ID), StandardCharsets.UTF_8));
+        return ids;
+    }
+
+    /// Leaves only so many bytes of the disk free.
+    void fillDisk(long freeBytes) {
+        disk.capacity(disk.totalBytes(DISK) - disk.usableBytes(DISK) + freeBytes);
+    }
+
+    /// The disk has free space, and its writes and fsyncs succeed.
+    void repairDisk() {
+        disk.capacity(Long.MAX_VALUE);
+        disk.failWrites(0);
+        disk.failForces(0);
     }
 
     /// What becomes of the machine with its process.
@@ -195,8 +217,7 @@ final class SimulatedNode extends Machine {
     /// One run of the node.
     final class Process implements SimulatedNetwork.Server {
 
-        private final FaultHandler faults =
-                (where, fault) -> cluster.fail("a fault at " + name() + " in " + where + ": " + fault, fault);
+        private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
         private final @Nullable MetadataFetchService fetches;
         private final @Nullable SimulatedQuorum member;
@@ -205,6 +226,7 @@ final class SimulatedNode extends Machine {
         private final Hazards hazards = new Hazards();
         private final Closings closings = new Closings();
         private boolean stopping;
+        private boolean diskFailed;
 
         Process() {
             if (scenario.isController(id())) {
@@ -230,6 +252,30 @@ final class SimulatedNode extends Machine {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+
+        /// A real process ends at a fault. Only a failing disk is a reason for one.
+        private void fault(String where, Throwable fault) {
+            if (diskFailed && where.equals("log directories")) {
+                scheduler().after(0, SimulatedNode.this, "halt", () -> cluster.nodeHalted(SimulatedNode.this));
+            } else {
+                cluster.fail("a fault at " + name() + " in " + where + ": " + fault, fault);
+            }
+        }
+
+        /// Writes or fsyncs fail from the `count`-th on, until a log directory has gone offline for it.
+        void failDisk(boolean writes, int count) {
+            diskFailed = true;
+            if (writes) {
+                disk.failWrites(count);
+            } else {
+                disk.failForces(count);
+            }
+        }
+
+        /// Whether [#failDisk] was called: then a directory may be offline until the next start.
+        boolean hadFailingDisk() {
+            return diskFailed;
         }
 
         private SimulatedExecutor thread(String name) {
@@ -272,8 +318,7 @@ final class SimulatedNode extends Machine {
             Platform platform = platform(seen);
             var node = new NodeAssembly(
                     config, settings, new ConfigResolver(config), platform, seen, LogLevels.FIXED, closings);
-            var directories =
-                    new NodeDirectories(CLUSTER, Map.of(DISK, directoryId()), Map.of(), cluster.scratch(id()));
+            var directories = new NodeDirectories(CLUSTER, directoryIds(), Map.of(), cluster.scratch(id()));
             var assembly = new BrokerAssembly(
                     node,
                     directories,
@@ -384,7 +429,8 @@ final class SimulatedNode extends Machine {
                 ByteBuffer body,
                 String clientId,
                 BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer) {
-            if (broker == null) {
+            // A broker accepts connections once the controller has unfenced it.
+            if (broker == null || broker.registrar().ready().state() != Future.State.SUCCESS) {
                 exchange.disconnect();
                 return;
             }
@@ -404,7 +450,7 @@ final class SimulatedNode extends Machine {
                 stopped(this);
                 return;
             }
-            broker.registrar().shutDown(true).thenRun(() -> {
+            var _ = broker.registrar().shutDown(true).thenRun(() -> {
                 closings.close();
                 closeController();
                 stopped(this);

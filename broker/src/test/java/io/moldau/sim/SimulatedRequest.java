@@ -141,4 +141,10 @@ final class SimulatedRequest implements RequestContext {
     public Deadlines deadlines() {
         return exchange.thread().asDeadlines();
     }
+
+    @Override
+    public Runnable whenConnectionCloses(Runnable action) {
+        exchange.whenDisconnected(action);
+        return () -> exchange.forget(action);
+    }
 }

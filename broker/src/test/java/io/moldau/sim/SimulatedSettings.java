@@ -17,6 +17,9 @@ final class SimulatedSettings extends BrokerSettings {
     static final long MEMORY_BYTES = 256 << 20;
     static final int SESSION_MS = 3_000;
 
+    /// A disk with less free space counts as full.
+    static final int FULL_BYTES = 8 << 10;
+
     private final Scenario scenario;
     private final SplittableRandom random;
 
@@ -35,7 +38,9 @@ final class SimulatedSettings extends BrokerSettings {
                 set("controller.listener.names", "CONTROLLER"),
                 set("controller.quorum.bootstrap.servers", "node-0:9093"),
                 set("moldau.allow.anonymous.listeners", SimulatedNode.LISTENER),
-                set("log.dirs", SimulatedNode.DISK),
+                set(
+                        "log.dirs",
+                        SimulatedNode.DISK + (scenario.directories() > 1 ? "," + SimulatedNode.SECOND_DISK : "")),
                 set("broker.heartbeat.interval.ms", 400),
                 set("broker.session.timeout.ms", SESSION_MS),
                 set("initial.broker.registration.timeout.ms", 600_000),
@@ -48,6 +53,14 @@ final class SimulatedSettings extends BrokerSettings {
                 set("offsets.load.buffer.size", 4_096),
                 set("transaction.state.log.num.partitions", Scenario.TRANSACTION_PARTITIONS),
                 set("transaction.state.log.load.buffer.size", 4_096),
+                set("share.coordinator.state.topic.num.partitions", 1),
+                set("share.coordinator.state.topic.replication.factor", Scenario.REPLICAS),
+                set("share.coordinator.snapshot.update.records.per.snapshot", 20),
+                set("group.share.delivery.count.limit", ShareChecker.DELIVERY_LIMIT),
+                set("group.share.min.record.lock.duration.ms", 2_000),
+                set("group.share.record.lock.duration.ms", 2_000),
+                set(MoldauKeys.STORAGE_SHORT_BYTES.name(), 2 * FULL_BYTES),
+                set(MoldauKeys.STORAGE_FULL_BYTES.name(), FULL_BYTES),
                 set(MoldauKeys.TAIL_CACHE_BYTES.name(), 1 << 20),
                 set(MoldauKeys.TAIL_CACHE_PARTITION_BYTES.name(), 1 << 16),
                 set(MoldauKeys.SCRUB_INTERVAL_MS.name(), 10_000),

@@ -6,8 +6,10 @@ import io.moldau.testing.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +31,18 @@ class SimulationTest {
     /// Each seed runs on one thread; so many of them at a time.
     private static final int THREADS = 2;
 
+    /// A change that makes the seeds of a build miss one of these has to add seeds.
+    private static final List<String> MUST_HAPPEN = List.of(
+            "share settled",
+            "share redelivered",
+            "recovered",
+            "serves during recovery",
+            "directory offline",
+            "reported full",
+            "replica moved",
+            "compacted",
+            "scrubbed");
+
     @TempDir
     Path scratch;
 
@@ -43,7 +57,9 @@ class SimulationTest {
             cluster(one).run();
             return;
         }
-        assertHold(0, Long.getLong("moldau.seeds", SEEDS));
+        Set<String> happened = assertHold(0, Long.getLong("moldau.seeds", SEEDS));
+
+        assertThat(happened).as("events of these seeds").containsAll(MUST_HAPPEN);
     }
 
     @Test
@@ -61,30 +77,35 @@ class SimulationTest {
         assertHold(Squeeze.FIRST_SEED, Long.getLong("moldau.squeeze.seeds", LONG ? 100 : 3));
     }
 
-    private void assertHold(long first, long count) throws Exception {
+    /// @return the kinds of events that happened
+    private Set<String> assertHold(long first, long count) throws Exception {
+        Set<String> happened = ConcurrentHashMap.newKeySet();
         var next = new AtomicLong(first);
         long end = first + count;
         Map<Long, String> failed = new TreeMap<>();
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
             List<Callable<Map<Long, String>>> runs = IntStream.range(0, THREADS)
-                    .<Callable<Map<Long, String>>>mapToObj(thread -> () -> failures(next, end))
+                    .<Callable<Map<Long, String>>>mapToObj(thread -> () -> failures(next, end, happened))
                     .toList();
             for (Future<Map<Long, String>> run : threads.invokeAll(runs)) {
                 failed.putAll(run.get());
             }
         }
         assertThat(failed).isEmpty();
+        return happened;
     }
 
     /// Runs seeds until none is left, and tells what went wrong with which.
-    private Map<Long, String> failures(AtomicLong next, long end) {
+    private Map<Long, String> failures(AtomicLong next, long end, Set<String> happened) {
         Map<Long, String> failed = new TreeMap<>();
         for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             if (seed % PROGRESS_SEEDS == 0) {
                 System.out.println("simulation: seed " + seed + " begins, the last is " + (end - 1));
             }
             try {
-                cluster(seed).run();
+                SimulatedCluster cluster = cluster(seed);
+                cluster.run();
+                happened.addAll(cluster.log().kinds());
             } catch (SimulationFailure failure) {
                 String message = String.valueOf(failure.getMessage());
                 String firstLine = message.lines().findFirst().orElse(message);

@@ -1,0 +1,86 @@
+package io.moldau.sim;
+
+import io.moldau.broker.replica.HostedPartition;
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.TopicIdPartition;
+/// A share group is given committed records only, each until a member has settled it, and none again once its
+/// settlement was confirmed.
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+final class ShareChecker {
+    static final int DELIVERY_LIMIT = 10;
+
+    /// The offsets of one partition.
+    private static final class Progress {
+        /// A member has accepted or rejected them; the broker may not have stored that.
+        private final BitSet settled = new BitSet();
+
+        private final BitSet confirmed = new BitSet();
+    }
+
+    private final SimulatedCluster cluster;
+    private final Map<TopicIdPartition, Progress> partitions = new HashMap<>();
+
+    ShareChecker(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    private Progress of(TopicIdPartition partition) {
+        return partitions.computeIfAbsent(partition, _ -> new Progress());
+    }
+
+    /// The offsets that a fetch sent to this broker now must not be given. None if the broker may still act on an old
+    /// leader epoch: it does not know what its successors have confirmed.
+    BitSet forbidden(int broker, TopicIdPartition id) {
+        SimulatedNode.Process process = cluster.node(broker).process();
+        SimulatedNode.Broker running = process == null ? null : process.broker();
+        PartitionRegistration committed =
+                cluster.checks().metadata().image().topics().partition(id.topicPartition());
+        boolean current = running != null
+                && committed != null
+                && running.partitions().get(id.topicPartition()) instanceof HostedPartition.Online(Partition partition)
+                && partition.leaderEpoch() == committed.leaderEpoch();
+        return current ? (BitSet) of(id).confirmed.clone() : new BitSet();
+    }
+
+    /// @param forbidden as it was when the fetch was sent
+    void delivered(
+            SimulatedClient member, TopicIdPartition id, Records.Found record, int deliveries, BitSet forbidden) {
+        int offset = (int) record.offset();
+        History history = cluster.checks().commits().history(id);
+        String what = member + " was given " + id.topicPartition() + " at " + offset;
+        if (offset >= history.size() || history.content(offset) != record.content()) {
+            cluster.fail(what + ", which is not committed", null);
+        } else if (forbidden.get(offset)) {
+            cluster.fail(what + " after its acknowledgement was confirmed", null);
+        } else if (deliveries < 1 || deliveries > DELIVERY_LIMIT) {
+            cluster.fail(what + " as delivery " + deliveries, null);
+        }
+    }
+
+    void settled(TopicIdPartition id, BitSet offsets) {
+        of(id).settled.or(offsets);
+    }
+
+    void confirmed(TopicIdPartition id, BitSet offsets) {
+        of(id).confirmed.or(offsets);
+    }
+
+    /// The first record that the group still has to settle, null if there is none.
+    @Nullable
+    String complaint(TopicIdPartition id) {
+        History history = cluster.checks().commits().history(id);
+        BitSet settled = of(id).settled;
+        for (int offset = settled.nextClearBit(0); offset < history.size(); offset = settled.nextClearBit(offset + 1)) {
+            // Markers have a negative content.
+            if (history.content(offset) >= 0) {
+                return "the share group has not settled " + id.topicPartition() + " at " + offset;
+            }
+        }
+        return null;
+    }
+}
