@@ -3,6 +3,8 @@ package io.moldau.broker.component;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.metadata.MetadataCache;
+import io.moldau.broker.peer.BrokerLinks;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.task.BackgroundTasks;
 import io.moldau.broker.task.Closings;
@@ -37,6 +39,16 @@ public record NodeContext(
     /// Empty if there is none.
     public String interBrokerListener() {
         return Objects.requireNonNullElse(config.interBrokerListener(), "");
+    }
+
+    /// A client of partitions with connections of its own, which end with the node.
+    ///
+    /// @param purpose part of the client id that brokers see
+    /// @param timeoutMs how long a broker may take
+    public PartitionClient partitionClient(String purpose, int timeoutMs) {
+        String listener = interBrokerListener();
+        var links = new BrokerLinks(broker -> broker.listener(listener), purpose, platform.brokers(), this::image);
+        return new PartitionClient(closings.opened("connections for " + purpose, links), this::image, timeoutMs);
     }
 
     public Time time() {

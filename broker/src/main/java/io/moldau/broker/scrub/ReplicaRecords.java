@@ -1,28 +1,17 @@
 package io.moldau.broker.scrub;
 
-import io.moldau.broker.peer.PeerClients;
-import io.moldau.broker.peer.PeerResponse;
-import io.moldau.broker.replica.fetch.LeaderEndpoint;
-import io.moldau.common.Endpoint;
-import io.moldau.log.scrub.SoundRecords;
+import io.moldau.broker.peer.FetchResult;
+import io.moldau.broker.peer.PartitionClient;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.log.segment.SegmentedLog;
+import io.moldau.log.scrub.SoundRecords;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.message.FetchRequestData;
-import io.moldau.wire.message.FetchRequestData.FetchPartition;
-import io.moldau.wire.message.FetchRequestData.FetchTopic;
-import io.moldau.wire.message.FetchResponseData;
-import io.moldau.wire.message.FetchResponseData.PartitionData;
-import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,24 +25,19 @@ public final class ReplicaRecords implements SoundRecords {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecords.class);
     private static final int MOST_BYTES = 1 << 20;
-    private static final int CONSUMER = -1;
 
     private final int localId;
-    private final String listener;
-    private final PeerClients peers;
+    private final PartitionClient client;
     private final Supplier<MetadataImage> image;
     private final long timeoutMs;
 
     /// A large batch is lent from the response's buffer, since the heap may be smaller than it is.
-    private @Nullable BufferRecords lent;
+    private @Nullable FetchResult lent;
 
-    /// @param listener name of the inter-broker listener
     /// @param timeoutMs how long one broker may take to answer
-    public ReplicaRecords(
-            int localId, String listener, PeerClients peers, Supplier<MetadataImage> image, long timeoutMs) {
+    public ReplicaRecords(int localId, PartitionClient client, Supplier<MetadataImage> image, long timeoutMs) {
         this.localId = localId;
-        this.listener = listener;
-        this.peers = peers;
+        this.client = client;
         this.image = image;
         this.timeoutMs = timeoutMs;
     }
@@ -73,11 +57,10 @@ public final class ReplicaRecords implements SoundRecords {
         brokers.addAll(partition.isr());
         for (int broker : brokers) {
             BrokerRegistration registration = now.cluster().broker(broker);
-            Endpoint endpoint = registration == null || registration.fenced() ? null : registration.listener(listener);
-            if (broker == localId || endpoint == null) {
+            if (broker == localId || registration == null || registration.fenced()) {
                 continue;
             }
-            ByteBuffer batches = fetch(log, endpoint, offset, upTo);
+            ByteBuffer batches = fetch(log, broker, offset, upTo);
             if (batches != null) {
                 return batches;
             }
@@ -93,55 +76,37 @@ public final class ReplicaRecords implements SoundRecords {
     @Override
     public void release() {
         if (lent != null) {
-            lent.release();
+            lent.close();
             lent = null;
         }
     }
 
-    private @Nullable ByteBuffer fetch(SegmentedLog log, Endpoint endpoint, long offset, long upTo) {
-        var request = new FetchRequestData()
-                .setMaxWaitMs(0)
-                .setMinBytes(0)
-                .setMaxBytes(MOST_BYTES)
-                .setTopics(List.of(new FetchTopic()
-                        .setTopicId(log.topicId())
-                        .setPartitions(List.of(new FetchPartition()
-                                .setPartition(log.topicPartition().partition())
-                                .setCurrentLeaderEpoch(-1)
-                                .setLastFetchedEpoch(-1)
-                                .setLogStartOffset(-1)
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(MOST_BYTES)))));
-        request.replicaState().setReplicaId(CONSUMER);
-        var client = peers.connect(endpoint.host(), endpoint.port(), "damage-repair");
-        try (PeerResponse answer =
-                client.send(LeaderEndpoint.FETCH_VERSION, request, timeoutMs).get(timeoutMs, TimeUnit.MILLISECONDS)) {
-            return batches(answer.as(FetchResponseData.class), offset, upTo);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.info("Fetching records that are damaged here failed partition={}", log.topicPartition(), e);
-            return null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return null;
-        } finally {
-            client.close();
+    private @Nullable ByteBuffer fetch(SegmentedLog log, int broker, long offset, long upTo) {
+        var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
+        FetchResult fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES), timeoutMs);
+        lent = fetched;
+        if (fetched.error().isFailure()) {
+            LOG.info(
+                    "Fetching records that are damaged here failed partition={} error={}",
+                    log.topicPartition(),
+                    fetched.error());
         }
+        ByteBuffer batches = fetched.logStartOffset() > offset ? null : wholeBatches(fetched.batches(), offset, upTo);
+        if (batches != null && batches.remaining() > MOST_BYTES) {
+            return batches;
+        }
+        ByteBuffer copy = batches == null
+                ? null
+                : ByteBuffer.allocate(batches.remaining()).put(batches).flip();
+        release();
+        return copy;
     }
 
-    /// The whole batches that fit between the two offsets; null if the answer says nothing of what is there.
-    private @Nullable ByteBuffer batches(FetchResponseData response, long offset, long upTo) {
-        if (response.responses().isEmpty()
-                || response.responses().getFirst().partitions().isEmpty()) {
+    /// The whole batches that fit between the two offsets; null if the bytes say nothing of what is there.
+    private static @Nullable ByteBuffer wholeBatches(ByteBuffer bytes, long offset, long upTo) {
+        if (!bytes.hasRemaining()) {
             return null;
         }
-        PartitionData data = response.responses().getFirst().partitions().getFirst();
-        if (data.errorCode() != 0
-                || data.logStartOffset() > offset
-                || !(data.records() instanceof BufferRecords records)
-                || records.sizeInBytes() == 0) {
-            return null;
-        }
-        ByteBuffer bytes = records.buffer();
         int from = bytes.position();
         int end = from;
         long next = offset;
@@ -161,12 +126,6 @@ public final class ReplicaRecords implements SoundRecords {
         if (end == from && batches.nextPosition() == from) {
             return null;
         }
-        if (end - from > MOST_BYTES) {
-            lent = records.retain();
-            return bytes.slice(from, end - from);
-        }
-        return ByteBuffer.allocate(end - from)
-                .put(bytes.slice(from, end - from))
-                .flip();
+        return bytes.slice(from, end - from);
     }
 }

@@ -1,34 +1,27 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.peer.BrokerRequests;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
-import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.message.ProduceRequestData;
-import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
-import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
-import io.moldau.wire.message.ProduceResponseData;
-import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.Record;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,11 +31,10 @@ import org.slf4j.LoggerFactory;
 /// Any thread; all work is done on background threads.
 public final class DeadLetterTopic implements DeadLetters {
 
-    /// @param brokers reaches every broker, this one too
     /// @param creator makes a topic of that name, for letters, until a deadline on the monotonic clock
     /// @param background may wait for the disk
     public record Services(
-            BrokerRequests brokers,
+            PartitionClient client,
             Supplier<MetadataImage> image,
             DeadLetterSettings settings,
             BiFunction<String, Long, CompletableFuture<ApiError>> creator,
@@ -53,10 +45,9 @@ public final class DeadLetterTopic implements DeadLetters {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopic.class);
 
-    /// The newest that names topics by their names.
-    private static final short PRODUCE_VERSION = 12;
+    /// For a write, and for the creation of a topic.
+    public static final int TIMEOUT_MS = 5_000;
 
-    private static final int TIMEOUT_MS = 5_000;
     private static final int TRIES = 5;
     private static final long FIRST_PAUSE_MS = 1_000;
 
@@ -169,31 +160,14 @@ public final class DeadLetterTopic implements DeadLetters {
                     originals.records(),
                     services.settings().maxMessageBytes(topic),
                     services.time().milliseconds());
-            var request = new ProduceRequestData()
-                    .setAcks((short) -1)
-                    .setTimeoutMs(TIMEOUT_MS)
-                    .setTopicData(List.of(new TopicProduceData()
-                            .setName(topic)
-                            .setPartitionData(List.of(new PartitionProduceData()
-                                    .setIndex(partition)
-                                    .setRecords(HeapRecords.of(batch.bytes()))))));
-            services.brokers()
-                    .send(registration.leader(), PRODUCE_VERSION, request, ProduceResponseData.class, 2L * TIMEOUT_MS)
-                    .whenComplete((response, failure) -> answered(topic, batch, response, failure));
+            var _ = services.client()
+                    .produce(new TopicPartition(topic, partition), batch.bytes())
+                    .thenAccept(result -> answered(topic, batch, result));
         }
 
-        private void answered(
-                String topic,
-                DeadLetterBatch batch,
-                @Nullable ProduceResponseData response,
-                @Nullable Throwable failure) {
-            if (response == null) {
-                tryAgain(topic, String.valueOf(Objects.requireNonNull(failure).getMessage()));
-                return;
-            }
-            var result = response.responses().getFirst().partitionResponses().getFirst();
-            if (result.errorCode() != Errors.NONE.code()) {
-                tryAgain(topic, Errors.forCode(result.errorCode()) + " " + result.errorMessage());
+        private void answered(String topic, DeadLetterBatch batch, ApiError result) {
+            if (result.isFailure()) {
+                tryAgain(topic, result.error() + " " + result.message());
                 return;
             }
             tries = 0;

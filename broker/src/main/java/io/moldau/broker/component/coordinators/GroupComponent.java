@@ -23,6 +23,7 @@ import io.moldau.broker.coordinator.group.ShareGroupCoordinator;
 import io.moldau.broker.coordinator.group.ShareGroupLags;
 import io.moldau.broker.coordinator.log.LeaderEndOffsets;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.wire.record.Compression;
@@ -68,9 +69,11 @@ public final class GroupComponent implements Component {
                 new LeaderEndOffsets(
                         node.nodeId(),
                         base.partitions(),
-                        base.brokerRequests(),
-                        node::image,
-                        config.get(NetworkKeys.REQUEST_TIMEOUT_MS)),
+                        new PartitionClient(
+                                base.brokerRequests().connections(),
+                                node::image,
+                                config.get(NetworkKeys.REQUEST_TIMEOUT_MS)),
+                        node::image),
                 node.background());
     }
 

@@ -39,14 +39,11 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Co
 
     private ScrubTask scrub() {
         NodeConfig config = node.config();
+        int timeoutMs = config.get(NetworkKeys.REQUEST_TIMEOUT_MS);
         return new ScrubTask(
                 logs.scrubber(),
                 new ReplicaRecords(
-                        node.nodeId(),
-                        node.interBrokerListener(),
-                        node.platform().brokers(),
-                        node::image,
-                        config.get(NetworkKeys.REQUEST_TIMEOUT_MS)),
+                        node.nodeId(), node.partitionClient("damage-repair", timeoutMs), node::image, timeoutMs),
                 new ScrubTask.Settings(
                         config.get(MoldauKeys.SCRUB_BYTES_PER_SECOND), config.get(MoldauKeys.SCRUB_INTERVAL_MS)),
                 node.time());

@@ -4,7 +4,6 @@ import io.moldau.broker.api.data.DataApis;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.GroupKeys;
-import io.moldau.broker.peer.PeerBrokerRequests;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.DeadLetterTopic;
 import io.moldau.broker.share.ShareCounters;
@@ -18,9 +17,6 @@ import io.moldau.common.memory.MemoryUse;
 /// What a broker does for share groups as the leader of partitions, put together.
 public final class ShareDeliveryComponent implements Component {
 
-    /// No broker has it, so that requests to this one take the way of all others.
-    private static final int NOBODY = -1;
-
     private final DataApis.Services data;
     private final ShareGroupSettings settings;
     private final ShareSessions sessions;
@@ -29,17 +25,9 @@ public final class ShareDeliveryComponent implements Component {
     public ShareDeliveryComponent(NodeContext node, DataApis.Services data, ShareGroupState state) {
         this.data = data;
         this.settings = new DynamicShareGroupSettings(node.resolver(), node::image);
-        PeerBrokerRequests producer = node.closings()
-                .opened(
-                        "connections for dead letters",
-                        new PeerBrokerRequests(
-                                NOBODY,
-                                node.interBrokerListener(),
-                                node.platform().brokers(),
-                                node::image));
         var counters = new ShareCounters();
         DeadLetterTopic letters = new DeadLetterTopic(new DeadLetterTopic.Services(
-                producer,
+                node.partitionClient("produce", DeadLetterTopic.TIMEOUT_MS),
                 node::image,
                 new DynamicDeadLetterSettings(node.resolver(), node::image),
                 new DeadLetterTopics(node.platform().controller(), node.cache())::create,

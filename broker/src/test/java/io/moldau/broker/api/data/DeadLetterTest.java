@@ -2,7 +2,9 @@ package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.peer.BrokerRequests;
+import io.moldau.broker.peer.BrokerConnections;
+import io.moldau.broker.peer.PartitionClient;
+import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.share.DeadLetterSettings;
 import io.moldau.broker.share.DeadLetterTopic;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Letters for records that a group could not process, on their way to a topic.
-class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
+class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
 
     @TempDir
     Path directory;
@@ -61,7 +63,7 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
         }
         node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
         letters = new DeadLetterTopic(new DeadLetterTopic.Services(
-                this,
+                new PartitionClient(this, node.partitions::image, DeadLetterTopic.TIMEOUT_MS),
                 node.partitions::image,
                 this,
                 (name, deadline) -> {
@@ -215,15 +217,15 @@ class DeadLetterTest implements BrokerRequests, DeadLetterSettings {
     }
 
     @Override
-    public <R extends Message> CompletableFuture<R> send(
-            int brokerId, short apiVersion, Message request, Class<R> response, long timeoutMs) {
+    public CompletableFuture<PeerResponse> send(int brokerId, short apiVersion, Message request, long timeoutMs) {
         assertThat(brokerId).isEqualTo(DataNode.NODE_ID);
         sent.add((ProduceRequestData) request);
         Errors error = answers.isEmpty() ? Errors.NONE : answers.removeFirst();
-        return CompletableFuture.completedFuture(response.cast(new ProduceResponseData()
+        var response = new ProduceResponseData()
                 .setResponses(List.of(new ProduceResponseData.TopicProduceResponse()
                         .setPartitionResponses(List.of(
-                                new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code())))))));
+                                new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code())))));
+        return CompletableFuture.completedFuture(new PeerResponse(response, 0, () -> {}));
     }
 
     @Override

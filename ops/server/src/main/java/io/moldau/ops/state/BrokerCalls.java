@@ -1,9 +1,13 @@
 package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
+import io.moldau.broker.peer.BrokerConnections;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerResponse;
+import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
+import io.moldau.common.Errors;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.wire.protocol.Message;
 import java.util.HashMap;
@@ -17,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// within a second has no answer. Thread-safe; there is one connection to each broker, made when it is first asked.
 public final class BrokerCalls implements AutoCloseable {
 
-    private static final long TIMEOUT_MS = 1_000;
+    private static final int TIMEOUT_MS = 1_000;
+
+    /// How long a caller blocks: connecting takes time too.
+    static final long WAIT_MS = 2L * TIMEOUT_MS;
 
     private final NodeView node;
 
@@ -43,6 +50,17 @@ public final class BrokerCalls implements AutoCloseable {
     @Nullable
     PeerResponse ask(int broker, short version, Message request) {
         return await(send(broker, version, request));
+    }
+
+    /// For the records and offsets of partitions, on the same connections.
+    PartitionClient partitions() {
+        BrokerConnections connections = (broker, version, request, timeoutMs) -> {
+            PeerClient client = client(broker);
+            return client == null
+                    ? CompletableFuture.failedFuture(new ApiException(Errors.BROKER_NOT_AVAILABLE))
+                    : client.send(version, request, timeoutMs);
+        };
+        return new PartitionClient(connections, node.image(), TIMEOUT_MS);
     }
 
     private synchronized @Nullable PeerClient client(int id) {
@@ -82,7 +100,7 @@ public final class BrokerCalls implements AutoCloseable {
             return null;
         }
         try {
-            return answer.orTimeout(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+            return answer.orTimeout(WAIT_MS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
             // The broker is gone or cut off: that is the answer.
             return null;

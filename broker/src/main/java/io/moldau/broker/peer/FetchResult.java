@@ -1,0 +1,77 @@
+package io.moldau.broker.peer;
+
+import io.moldau.common.ApiError;
+import io.moldau.common.Errors;
+import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.protocol.BufferRecords;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+/// What a [PartitionClient] has fetched. Owned by whoever received it, who closes it.
+import org.jspecify.annotations.Nullable;
+
+public final class FetchResult implements AutoCloseable {
+    private final ApiError error;
+    private final @Nullable PeerResponse response;
+    private final long logStartOffset;
+    private final ByteBuffer batches;
+
+    private FetchResult(ApiError error, @Nullable PeerResponse response, long logStartOffset, ByteBuffer batches) {
+        this.error = error;
+        this.response = response;
+        this.logStartOffset = logStartOffset;
+        this.batches = batches;
+    }
+
+    static FetchResult failed(ApiError error) {
+        return new FetchResult(error, null, -1, ByteBuffer.allocate(0));
+    }
+
+    /// Takes over the response to a fetch of one partition.
+    static FetchResult of(PeerResponse response) {
+        var fetched = response.as(FetchResponseData.class);
+        var partition = fetched.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .findFirst()
+                .orElse(null);
+        short code = partition == null ? fetched.errorCode() : partition.errorCode();
+        if (partition == null || code != Errors.NONE.code()) {
+            response.close();
+            return failed(
+                    ApiError.of(code == Errors.NONE.code() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(code)));
+        }
+        return new FetchResult(
+                ApiError.NONE,
+                response,
+                partition.logStartOffset(),
+                partition.records() instanceof BufferRecords records ? records.buffer() : ByteBuffer.allocate(0));
+    }
+
+    /// Blocks for a fetch; after `timeoutMs` the result is `REQUEST_TIMED_OUT`.
+    public static FetchResult await(CompletableFuture<FetchResult> fetch, long timeoutMs) {
+        return fetch.completeOnTimeout(failed(ApiError.of(Errors.REQUEST_TIMED_OUT)), timeoutMs, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    public ApiError error() {
+        return error;
+    }
+
+    /// -1 after an error.
+    public long logStartOffset() {
+        return logStartOffset;
+    }
+
+    /// From the batch that holds the offset on; the last may be incomplete. Empty after an error. The bytes are those
+    /// of the received frame, and valid until [#close].
+    public ByteBuffer batches() {
+        return batches;
+    }
+
+    @Override
+    public void close() {
+        if (response != null) {
+            response.close();
+        }
+    }
+}
