@@ -10,6 +10,7 @@ import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.record.RecordBatch;
@@ -156,7 +157,7 @@ public final class FutureLog {
     /// @return how many bytes were gone over; 0 if there was nothing to copy, -1 if log or copy
     ///     are gone
     /// @throws StorageException if one of the two directories failed
-    /// @throws io.moldau.common.ApiException if the log holds a damaged batch
+    /// @throws io.moldau.common.ApiException if the log holds a damaged batch, or the target is full
     public synchronized int step(int budget, ByteBuffer buffer) {
         if (closed) {
             return -1;
@@ -635,7 +636,8 @@ public final class FutureLog {
             journal.checkOnline();
             action.run();
         } catch (IOException e) {
-            throw journal.failed(log, e);
+            // A copy that does not fit is no reason to take the other logs of that directory offline.
+            throw DiskException.isFull(e) ? journal.space().ranOut(e) : journal.failed(log, e);
         }
     }
 

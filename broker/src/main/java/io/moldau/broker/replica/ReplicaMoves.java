@@ -89,7 +89,7 @@ public final class ReplicaMoves {
         return completed.sum();
     }
 
-    /// Moves that were given up because a directory failed or the log is damaged.
+    /// Moves that were given up because a directory failed or was full, or the log is damaged.
     public long failed() {
         return failed.sum();
     }
@@ -215,13 +215,21 @@ public final class ReplicaMoves {
             logs.moves().abandon(copy);
         } catch (ApiException e) {
             LOG.error("A replica cannot be moved partition={} reason={}", partition, e.getMessage());
-            logs.moves().cancel(partition);
+            cancel(partition);
         }
         failed.increment();
         if (partitions.get(partition) instanceof HostedPartition.Online) {
             assignments.settled(partition);
         }
         return ENDED;
+    }
+
+    private void cancel(TopicPartition partition) {
+        try {
+            logs.moves().cancel(partition);
+        } catch (StorageException e) {
+            LOG.error("A copy stays in its failed log directory partition={} directory={}", partition, e.directory());
+        }
     }
 
     private long go(FutureLog copy, TopicPartition partition, ByteBuffer buffer) {

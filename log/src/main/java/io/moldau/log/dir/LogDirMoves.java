@@ -137,7 +137,12 @@ public final class LogDirMoves {
         directory.checkOnline();
         var path = target.resolve(LogDirectory.futureName(partition, Uuid.random(random)));
         var copy = new FutureLog(log, storage, target, directory, path);
-        copy.begin();
+        try {
+            copy.begin();
+        } catch (ApiException full) {
+            discard(copy);
+            throw full;
+        }
         copies.put(partition, copy);
         return copy;
     }
@@ -146,14 +151,18 @@ public final class LogDirMoves {
     public void cancel(TopicPartition partition) {
         var copy = copies.remove(partition);
         if (copy != null) {
-            copy.close();
-            var owner = directories.at(copy.logDir());
-            if (owner.isOnline()) {
-                try {
-                    discard(copy.directory(), partition, owner);
-                } catch (IOException e) {
-                    throw owner.fail("Deleting '" + copy.directory() + "' failed", e);
-                }
+            discard(copy);
+        }
+    }
+
+    private void discard(FutureLog copy) {
+        copy.close();
+        var owner = directories.at(copy.logDir());
+        if (owner.isOnline()) {
+            try {
+                discard(copy.directory(), copy.log().topicPartition(), owner);
+            } catch (IOException e) {
+                throw owner.fail("Deleting '" + copy.directory() + "' failed", e);
             }
         }
     }

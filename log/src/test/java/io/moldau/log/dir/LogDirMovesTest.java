@@ -279,6 +279,27 @@ class LogDirMovesTest {
     }
 
     @Test
+    void aCopyThatDoesNotFitLeavesItsDirectoryOnline() {
+        var machine = new Machine(1);
+        machine.append("one");
+        var move = machine.begin(SECOND);
+        machine.storage.quota(0);
+
+        assertThatThrownBy(() -> step(move)).isInstanceOf(ApiException.class).hasMessageContaining("full");
+        machine.dirs.moves().cancel(PARTITION.topicPartition());
+        assertThatThrownBy(() -> machine.begin(SECOND))
+                .isInstanceOf(ApiException.class)
+                .hasMessageContaining("full");
+
+        assertThat(machine.dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(machine.storage.list(SECOND)).noneMatch(name -> name.endsWith("-future"));
+        machine.storage.quota(Long.MAX_VALUE);
+        machine.finish(machine.begin(SECOND));
+        assertThat(machine.log().logDir()).isEqualTo(SECOND);
+        assertThat(values(machine.log())).containsExactly("one");
+    }
+
+    @Test
     void whatWasLeftBehindOnADiskThatWasAwayIsNotTakenForTheLog() throws Exception {
         var machine = new Machine(1);
         machine.append("one");

@@ -8,6 +8,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
+import io.moldau.log.storage.StorageException;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import io.moldau.wire.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
@@ -83,6 +84,9 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler<AlterRep
         } catch (ApiException e) {
             LOG.info("A replica is not moved partition={} to={} reason={}", partition, directory, e.getMessage());
             return e.error();
+        } catch (StorageException e) {
+            LOG.info("A replica is not moved partition={} to={} reason={}", partition, directory, e.getMessage());
+            return Errors.KAFKA_STORAGE_ERROR;
         }
     }
 }
