@@ -60,9 +60,10 @@ final class LogChecker {
             if (replica.node() == node.id()) {
                 seen.view = null;
                 seen.epochs = null;
-                if (lostPower && cluster.scenario().forcing() == Scenario.Forcing.COMMITS) {
+                if (lostPower && cluster.scenario().syncs()) {
+                    // Also where every append is fsynced: that may have failed, or not have happened yet.
                     seen.mayLackFrom = Math.min(seen.mayLackFrom, seen.forcedUpTo);
-                } else if (lostPower && !cluster.scenario().syncs()) {
+                } else if (lostPower) {
                     seen.mirror.loseUnforced(cluster.checks().metadata().brokerEpoch(node.id()));
                 }
             }

@@ -15,7 +15,10 @@ record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMet
 
     @Override
     public void cleaningFailed(TopicPartition partition) {
-        cluster.fail(node + " cannot compact " + partition, null);
+        SimulatedNode.Process process = node.process();
+        if (process == null || !process.hadFullDisk()) {
+            cluster.fail(node + " cannot compact " + partition, null);
+        }
     }
 
     @Override

@@ -200,10 +200,11 @@ final class Nemesis {
 
     /// Often so full that writes fail before the broker has noticed.
     private void fillDisk(SimulatedNode node) {
-        if (node.isRunning() && cluster.scenario().isBroker(node.id())) {
+        SimulatedNode.Process process = node.process();
+        if (process != null && process.broker() != null) {
             int freeBytes = random.nextInt(SimulatedSettings.FULL_BYTES);
             cluster.log().note(node, "disk fills", "", freeBytes);
-            node.fillDisk(freeBytes);
+            process.fillDisk(freeBytes);
             scheduler.after(nanos(500, 4_000), node, "free space", node::repairDisk);
         }
     }

@@ -11,24 +11,32 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Loads all of Moldau once more, with one bug in it. Nothing else knows of these classes: what they are asked for goes
-/// through types of the JDK.
+/// Loads the simulator and the broker once more, with one bug in them. Nothing else knows of these classes: what they
+/// are asked for goes through types of the JDK. Modules below the broker that have no part in the bug are shared with
+/// the other tests, and so are compiled once.
 final class PlantedClassLoader extends ClassLoader {
 
     private static final ClassDesc PLANTED = ClassDesc.of("io.moldau.sim.Planted");
 
     private final List<PlantedBug.Swap> swaps;
+    private final List<String> ownPackages = new ArrayList<>(List.of("io.moldau.sim.", "io.moldau.broker."));
     private final Set<PlantedBug.Swap> planted = new HashSet<>();
 
     PlantedClassLoader(PlantedBug bug) {
         super(PlantedClassLoader.class.getClassLoader());
         this.swaps = bug.swaps();
+        for (String module : List.of("io.moldau.log.", "io.moldau.metadata.")) {
+            if (swaps.stream().anyMatch(swap -> swap.inClass().replace('/', '.').startsWith(module))) {
+                ownPackages.add(module);
+            }
+        }
     }
 
     /// The calls that were found nowhere in the classes loaded so far: the bug is not planted.
@@ -38,7 +46,7 @@ final class PlantedClassLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith("io.moldau.")) {
+        if (ownPackages.stream().noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

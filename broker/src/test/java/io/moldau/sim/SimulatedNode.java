@@ -135,11 +135,6 @@ final class SimulatedNode extends Machine {
         return ids;
     }
 
-    /// Leaves only so many bytes of the disk free.
-    void fillDisk(long freeBytes) {
-        disk.capacity(disk.totalBytes(DISK) - disk.usableBytes(DISK) + freeBytes);
-    }
-
     /// The disk has free space, and its writes and fsyncs succeed.
     void repairDisk() {
         disk.capacity(Long.MAX_VALUE);
@@ -227,6 +222,7 @@ final class SimulatedNode extends Machine {
         private final Closings closings = new Closings();
         private boolean stopping;
         private boolean diskFailed;
+        private boolean diskFilled;
 
         Process() {
             if (scenario.isController(id())) {
@@ -271,6 +267,16 @@ final class SimulatedNode extends Machine {
             } else {
                 disk.failForces(count);
             }
+        }
+
+        /// Leaves only so many bytes of the disk free.
+        void fillDisk(long freeBytes) {
+            diskFilled = true;
+            disk.capacity(disk.totalBytes(DISK) - disk.usableBytes(DISK) + freeBytes);
+        }
+
+        boolean hadFullDisk() {
+            return diskFilled;
         }
 
         /// Whether [#failDisk] was called: then a directory may be offline until the next start.
