@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.access.AccessControl;
+import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.ControllerSeeds;
@@ -323,6 +324,14 @@ public final class Node implements AutoCloseable {
     /// The shares of what clients can grow.
     public MemoryBudget memory() {
         return services.memory();
+    }
+
+    /// Reports the current values of the metrics that its components have; a controller has none.
+    public void report(MetricValues metrics) {
+        BrokerRole broker = running().broker();
+        if (broker != null) {
+            broker.assembly().report(metrics);
+        }
     }
 
     /// This node, for those who watch it.

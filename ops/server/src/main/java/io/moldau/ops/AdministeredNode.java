@@ -83,7 +83,7 @@ public final class AdministeredNode implements AutoCloseable {
         }
         NodeView view = node.view();
         var calls = new BrokerCalls(view);
-        metrics.observe(view, lags(view, calls, config));
+        metrics.observe(view, lags(view, calls, config), node::report);
         if (admin != null) {
             admin.observe(view, calls, version);
         }

@@ -2,6 +2,7 @@ package io.moldau.broker.component.coordinators;
 
 import io.moldau.broker.api.group.ShareStateHandler;
 import io.moldau.broker.component.Component;
+import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.config.NetworkKeys;
@@ -21,6 +22,8 @@ import io.moldau.common.TopicPartition;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.Compression;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +118,16 @@ public final class ShareStateComponent implements Component {
     @Override
     public void addRoutes(RequestRouter.Builder routes) {
         APIS.forEach(api -> register(api, routes));
+    }
+
+    @Override
+    public void report(MetricValues metrics) {
+        var counted = new CompletableFuture<Integer>();
+        coordinator.count(counted::complete);
+        metrics.add(
+                "moldau_share_states",
+                counted.completeOnTimeout(0, 2, TimeUnit.SECONDS).join());
+        metrics.add("moldau_share_state_questions_open", state.open());
     }
 
     private <Q extends Message> void register(ShareStateApi<Q, ?, ?, ?> api, RequestRouter.Builder routes) {

@@ -2,6 +2,7 @@ package io.moldau.ops.metrics;
 
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.NodeView;
+import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.hazard.Hazards;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The metrics of one node. Counts from before the node starts; can be scraped once it is there. Thread-safe.
@@ -34,6 +36,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final AtomicReference<Map<String, Boolean>> reached = new AtomicReference<>(Map.of());
     private @Nullable PrometheusEndpoint endpoint;
     private @Nullable GroupLags lags;
+    private Consumer<MetricValues> components = _ -> {};
 
     /// @param services those the node would have without metrics
     /// @param version of this build
@@ -75,6 +78,13 @@ public final class NodeMetrics implements AutoCloseable {
     public synchronized void observe(NodeView view, @Nullable GroupLags groupLags) {
         lags = groupLags;
         node.set(view);
+    }
+
+    /// The same, with the metrics of the node's components.
+    public synchronized void observe(
+            NodeView view, @Nullable GroupLags groupLags, Consumer<MetricValues> ofComponents) {
+        components = ofComponents;
+        observe(view, groupLags);
     }
 
     /// Tells which of its advertised listeners the node reached, and found itself there.
@@ -153,7 +163,7 @@ public final class NodeMetrics implements AutoCloseable {
             sources.add(
                     new ShareDeliverySource(broker.shareSessions(), config.get(MoldauKeys.METRICS_GROUP_PARTITIONS)));
             sources.add(new StreamsSource(broker.groups()));
-            sources.add(new ShareSource(broker));
+            sources.add(new ComponentSource(components));
             sources.add(new ReplicaSource(view, broker, config.get(MoldauKeys.METRICS_PARTITIONS)));
         }
         GroupLags of = lags;
