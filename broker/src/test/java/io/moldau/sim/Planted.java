@@ -126,6 +126,14 @@ public final class Planted {
         }
     }
 
+    public static long firstOffset(Object partition) {
+        return 0;
+    }
+
+    public static List<?> noBatches(Object partition) {
+        return List.of();
+    }
+
     public static long laterThanAll(Object newest, ByteBuffer key) {
         return Long.MAX_VALUE;
     }

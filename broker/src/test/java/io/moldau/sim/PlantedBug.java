@@ -152,6 +152,21 @@ enum PlantedBug {
             "io/moldau/broker/coordinator/transaction/TransactionState",
             "initialized",
             "initializedUnfenced")),
+    /// A share coordinator confirms acknowledgements without storing them.
+    SHARE_STATE_NOT_WRITTEN(
+            new Swap(
+                    "io/moldau/broker/coordinator/share/ShareStateShard",
+                    "write",
+                    "io/moldau/wire/message/WriteShareGroupStateRequestData$PartitionData",
+                    "startOffset",
+                    "firstOffset"),
+            new Swap(
+                    "io/moldau/broker/coordinator/share/ShareStateShard",
+                    "write",
+                    "io/moldau/wire/message/WriteShareGroupStateRequestData$PartitionData",
+                    "stateBatches",
+                    "noBatches")),
+
     /// Compaction takes the newest record of a key too.
     COMPACTION_TAKES_NEWEST(new Swap(
             "io/moldau/log/clean/BatchFilter", "stays", "io/moldau/log/clean/OffsetMap", "get", "laterThanAll")),

@@ -46,12 +46,31 @@ class PlantedBugsTest {
         long quick = QUICK.getOrDefault(bug, 0L);
         String found = run.apply(quick);
         long seed = Long.getLong("moldau.seed", Scenario.Family.of(quick).firstSeed());
-        for (int tried = 0; found == null && tried < MOST_SEEDS; tried++) {
-            found = run.apply(seed++);
+        for (long end = seed + MOST_SEEDS; found == null && seed < end; seed++) {
+            if (seed != quick && canShow(bug, new SimulatedCluster(seed, scratch, null).scenario())) {
+                found = run.apply(seed);
+            }
+            // A search could not succeed, and would take long.
+            assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
         }
         assertThat(loader.notPlanted()).as("calls that were to be replaced").isEmpty();
         assertThat(found).as("%s was not found with %d seeds", bug, MOST_SEEDS).isNotNull();
         System.out.println(bug + " found by " + found.lines().findFirst().orElseThrow());
+    }
+
+    /// Whether a search should spend time on a seed.
+    private static boolean canShow(PlantedBug bug, Scenario scenario) {
+        boolean troubled = scenario.level() > 0 || scenario.family() != Scenario.Family.NEMESIS;
+        return switch (bug) {
+            case NO_FSYNC -> troubled && scenario.syncs();
+            case GENERATION_REUSED, COMMIT_OF_OLD_GENERATION -> troubled && scenario.members() > 0;
+            case LATE_END_TXN, MARKER_LOST_ON_MOVE -> scenario.level() > 1 && scenario.transactors() > 0;
+            case LAST_STABLE_OFFSET_OFF_BY_ONE, FENCING_SKIPPED -> scenario.transactors() > 0;
+            case COMPACTION_TAKES_NEWEST -> troubled && scenario.compacts();
+            case MARKER_LOST_BY_COMPACTION -> troubled && scenario.compacts() && scenario.transactors() > 0;
+            case SHARE_STATE_NOT_WRITTEN -> troubled && scenario.shareConsumers() > 0;
+            default -> troubled;
+        };
     }
 
     @SuppressWarnings("unchecked")

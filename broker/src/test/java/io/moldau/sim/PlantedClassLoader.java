@@ -44,6 +44,13 @@ final class PlantedClassLoader extends ClassLoader {
         return swaps.stream().filter(swap -> !planted.contains(swap)).toList();
     }
 
+    /// Those of them whose class has been loaded.
+    List<PlantedBug.Swap> missed() {
+        return notPlanted().stream()
+                .filter(swap -> findLoadedClass(swap.inClass().replace('/', '.')) != null)
+                .toList();
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (ownPackages.stream().noneMatch(name::startsWith)) {
