@@ -38,6 +38,9 @@
     <!-- JVMs of tests live too briefly for the optimising compiler to pay for itself. Long forms measure, and have it. -->
     <moldau.test.jit>-XX:TieredStopAtLevel=1</moldau.test.jit>
     <errorprone.java.flags/>
+    <!-- Checks that only warn take much of the compiler's time; -Dmoldau.warnings=true runs them. -->
+    <moldau.warnings>false</moldau.warnings>
+    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- The limit of every test and lifecycle method without a @Timeout of its own. -->
     <moldau.test.timeout>5m</moldau.test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt of that limit, or is a dynamic test, which JUnit does not limit. -->
@@ -160,7 +163,7 @@
           <configuration>
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
+            <showWarnings>${moldau.warnings}</showWarnings>
           </configuration>
         </plugin>
         <plugin>
@@ -250,13 +253,18 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF ${errorprone.warnings} -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <id>warnings</id>
+      <activation><property><name>moldau.warnings</name><value>true</value></property></activation>
+      <properties><errorprone.warnings/></properties>
     </profile>
     <!-- The launcher's build: no static checks, and no tests compiled. -->
     <profile>
