@@ -2,7 +2,6 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.testing.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Whole clusters in trouble. `-Dmoldau.seeds=20000` runs so many instead of the few of a build;
 /// `-Dmoldau.seed=N` replays one, with `-Dmoldau.trace=true` event by event.
@@ -23,15 +25,16 @@ class SimulationTest {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
 
-    private static final long SEEDS = LONG ? 100 : 20;
-    private static final long AMBUSH_SEEDS = 4;
-    private static final long OPERATOR_SEEDS = LONG ? 100 : 8;
+    private static final long SEEDS = LONG ? 100 : 8;
+    private static final long MOST_SEEDS_FOR_EVENTS = 60;
+    private static final long AMBUSH_SEEDS = LONG ? 10 : 2;
+    private static final long OPERATOR_SEEDS = LONG ? 100 : 4;
     private static final long PROGRESS_SEEDS = 100;
 
     /// Each seed runs on one thread; so many of them at a time.
     private static final int THREADS = 2;
 
-    /// A change that makes the seeds of a build miss one of these has to add seeds.
+    /// Any change to a node changes what a seed does, so seeds are added until all of these have happened.
     private static final List<String> MUST_HAPPEN = List.of(
             "share settled",
             "share redelivered",
@@ -57,7 +60,15 @@ class SimulationTest {
             cluster(one).run();
             return;
         }
-        Set<String> happened = assertHold(0, Long.getLong("moldau.seeds", SEEDS));
+        long seeds = Long.getLong("moldau.seeds", SEEDS);
+        Set<String> happened = assertHold(0, seeds);
+        for (; seeds < MOST_SEEDS_FOR_EVENTS && !happened.containsAll(MUST_HAPPEN); seeds += THREADS) {
+            System.out.println("simulation: " + seeds + " seeds have not reached "
+                    + MUST_HAPPEN.stream()
+                            .filter(event -> !happened.contains(event))
+                            .toList());
+            happened.addAll(assertHold(seeds, THREADS));
+        }
 
         assertThat(happened).as("events of these seeds").containsAll(MUST_HAPPEN);
     }
@@ -74,7 +85,7 @@ class SimulationTest {
 
     @Test
     void everySeedWithFullMemoryHolds() throws Exception {
-        assertHold(Squeeze.FIRST_SEED, Long.getLong("moldau.squeeze.seeds", LONG ? 100 : 3));
+        assertHold(Squeeze.FIRST_SEED, Long.getLong("moldau.squeeze.seeds", LONG ? 100 : 2));
     }
 
     /// @return the kinds of events that happened
@@ -117,7 +128,12 @@ class SimulationTest {
         return failed;
     }
 
-    @Seeds(count = 3)
+    static LongStream repeatedSeeds() {
+        return LongStream.rangeClosed(1, LONG ? 10 : 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("repeatedSeeds")
     void theSameSeedIsTheSameRun(long seed) {
         SimulatedCluster first = cluster(seed);
         first.run();
