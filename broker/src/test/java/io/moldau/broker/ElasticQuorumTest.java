@@ -3,6 +3,7 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.testing.Await;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -101,6 +102,9 @@ class ElasticQuorumTest {
             }
             cluster.start();
             assertThat(cluster.node(3).clusterId()).isEqualTo(cluster.node(1).clusterId());
+
+            assertThat(cluster.node(1).metadata().image().features().moldauVersion())
+                    .isEqualTo(MoldauVersion.LATEST);
 
             // One by itself, one when it is told to.
             await(admin, info -> ids(info.voters()).equals(Set.of(1, 2)));

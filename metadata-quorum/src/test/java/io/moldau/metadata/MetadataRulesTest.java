@@ -58,6 +58,7 @@ class MetadataRulesTest {
                     "java.util",
                     "java.util.function",
                     "java.util.random",
+                    "java.util.regex",
                     "java.util.stream",
                     "java.util.zip")
             .because("controllers, brokers and recovery must come to the same result from the same records");

@@ -41,7 +41,7 @@ public final class PeerRaftTransport implements RaftTransport, AutoCloseable {
         ByteBuffer message = ByteBuffer.allocate(1 + request.remaining());
         message.put(kind.code()).put(request).flip();
         return peers.thenCompose(connections -> client(connections, new Destination(host, port, kind))
-                .call(NodeApi.RAFT.key(), message, Math.min(timeoutMs, LONGEST_TIMEOUT_MS)));
+                .call(NodeApi.RAFT.key(), kind.since(), message, Math.min(timeoutMs, LONGEST_TIMEOUT_MS)));
     }
 
     private synchronized PeerClient client(PeerClients connections, Destination to) {

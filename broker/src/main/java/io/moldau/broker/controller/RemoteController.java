@@ -18,6 +18,7 @@ import io.moldau.metadata.message.ClusterIdentityResponse;
 import io.moldau.metadata.message.FetchMetadataRequest;
 import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.metadata.message.ForwardResponse;
+import io.moldau.metadata.record.FormatLevels;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
 import io.moldau.wire.protocol.ByteBufferWritable;
@@ -178,7 +179,7 @@ final class RemoteController implements NodeToController, AutoCloseable {
     private static <T> CompletableFuture<T> send(
             PeerClient connection, short key, MessageLite request, long timeoutMs, ResponseParser<T> parser) {
         return connection
-                .call(key, ByteBuffer.wrap(request.toByteArray()), timeoutMs)
+                .call(key, FormatLevels.CURRENT.needed(request), ByteBuffer.wrap(request.toByteArray()), timeoutMs)
                 .thenApply(bytes -> {
                     try {
                         return parser.parseFrom(bytes);

@@ -58,9 +58,11 @@ public final class NodePeers {
         this.tls = tls;
         this.overrides = () -> StoredSettings.readable(
                 ConfigResource.Type.BROKER, image.get().configs().overrides(ConfigResource.broker(config.nodeId())));
-        this.controllers =
-                peers(tls.of(config.controllerListener()), config.logins().atControllers());
-        this.brokers = peers(tls.ofBrokers(config), config.logins().atBrokers(), PeerLimits.ofBrokers(directBytes));
+        this.controllers = peers(
+                        tls.of(config.controllerListener()), config.logins().atControllers())
+                .negotiating();
+        this.brokers = peers(tls.ofBrokers(config), config.logins().atBrokers(), PeerLimits.ofBrokers(directBytes))
+                .negotiating();
     }
 
     /// By the controllers' listeners.
@@ -82,11 +84,11 @@ public final class NodePeers {
                         : null);
     }
 
-    private PeerClients peers(@Nullable PeerTls security, @Nullable PeerCredentials login) {
+    private NettyPeers peers(@Nullable PeerTls security, @Nullable PeerCredentials login) {
         return peers(security, login, PeerLimits.DEFAULTS);
     }
 
-    private PeerClients peers(@Nullable PeerTls security, @Nullable PeerCredentials login, PeerLimits limits) {
+    private NettyPeers peers(@Nullable PeerTls security, @Nullable PeerCredentials login, PeerLimits limits) {
         return new NettyPeers(loops, background, "moldau-" + config.nodeId(), limits, security)
                 .loggingInBy(
                         switch (login) {

@@ -3,13 +3,18 @@ package io.moldau.broker.net;
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerResponse;
+import io.moldau.broker.peer.PeerVersions;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
+import io.moldau.wire.message.ApiVersionsResponseData;
+import io.moldau.wire.message.RequestHeaderData;
 import io.moldau.wire.netty.ByteBufReadable;
 import io.moldau.wire.netty.ByteBufWritable;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.Message;
+import io.moldau.wire.protocol.UnsupportedFieldException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -56,6 +61,7 @@ final class NettyPeerClient implements PeerClient {
     private final PeerLimits limits;
     private final @Nullable PeerTls tls;
     private final @Nullable PeerLogin login;
+    private final boolean negotiates;
     private final AtomicInteger correlationIds = new AtomicInteger();
     private final AtomicInteger open = new AtomicInteger();
 
@@ -81,7 +87,9 @@ final class NettyPeerClient implements PeerClient {
             String clientId,
             PeerLimits limits,
             @Nullable PeerTls tls,
-            @Nullable PeerLogin login) {
+            @Nullable PeerLogin login,
+            boolean negotiates) {
+        this.negotiates = negotiates;
         this.tls = tls;
         this.login = login;
         this.loops = loops;
@@ -107,7 +115,12 @@ final class NettyPeerClient implements PeerClient {
 
     @Override
     public CompletableFuture<ByteBuffer> call(short apiKey, ByteBuffer body, long timeoutMs) {
-        var pending = new OwnPending(correlationIds.getAndIncrement());
+        return call(apiKey, MoldauVersion.OLDEST, body, timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> call(short apiKey, MoldauVersion needed, ByteBuffer body, long timeoutMs) {
+        var pending = new OwnPending(needed, correlationIds.getAndIncrement());
         return submit(pending, timeoutMs, () -> encode(apiKey, pending.correlationId, body)).answer;
     }
 
@@ -200,16 +213,19 @@ final class NettyPeerClient implements PeerClient {
         if (now == null) {
             unsent.add(pending);
             connect();
-        } else if (loggingIn) {
+        } else if (loggingIn || now.negotiating) {
             unsent.add(pending);
         } else {
-            now.send(pending);
+            now.sendAgreed(pending);
         }
     }
 
     private void timedOut(Pending pending, long timeoutMs) {
         if (unsent.remove(pending)) {
             pending.releaseFrame();
+            if (link != null && link.negotiating) {
+                giveUp("a request before this one was not answered within " + timeoutMs + " ms");
+            }
         } else if (sent.remove(pending)) {
             // What comes behind it cannot come before it does.
             giveUp("a request before this one was not answered within " + timeoutMs + " ms");
@@ -295,10 +311,31 @@ final class NettyPeerClient implements PeerClient {
     }
 
     private void sendWaiting(Link ready) {
-        Pending next;
-        while ((next = unsent.poll()) != null) {
-            ready.send(next);
+        if (negotiates && ready.versions == null) {
+            negotiate(ready);
+            return;
         }
+        Pending next;
+        while (link == ready && (next = unsent.poll()) != null) {
+            ready.sendAgreed(next);
+        }
+    }
+
+    /// Once for each connection: the other node may have been restarted with another release since the last one.
+    private void negotiate(Link on) {
+        on.negotiating = true;
+        var _ = askAhead(on, PeerVersions.REQUEST_VERSION, PeerVersions.request(), ApiVersionsResponseData.class)
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        on.end("it did not say which versions it serves: " + failure.getMessage());
+                    } else if (response.errorCode() != Errors.NONE.code()) {
+                        on.end("it refuses ApiVersions with " + Errors.forCode(response.errorCode()));
+                    } else {
+                        on.versions = new PeerVersions(response);
+                        on.negotiating = false;
+                        sendWaiting(on);
+                    }
+                });
     }
 
     /// Logs in, and again before the session ends (KIP-368). What is under way goes on meanwhile.
@@ -308,14 +345,15 @@ final class NettyPeerClient implements PeerClient {
                     @Override
                     public <R extends Message> CompletableFuture<R> ask(
                             short version, Message request, Class<R> response) {
-                        return askForLogin(on, version, request, response);
+                        return askAhead(on, version, request, response);
                     }
                 })
                 .whenComplete(
                         (sessionMs, failure) -> execute(() -> loggedIn(needed, on, sessionMs, failure), () -> {}));
     }
 
-    private <R extends Message> CompletableFuture<R> askForLogin(
+    /// For the requests that set a connection up, while all others wait.
+    private <R extends Message> CompletableFuture<R> askAhead(
             Link on, short version, Message request, Class<R> response) {
         ApiKey api = Objects.requireNonNull(ApiKey.forId(request.apiKey()));
         var pending = new KafkaPending(api, version, correlationIds.getAndIncrement());
@@ -397,6 +435,8 @@ final class NettyPeerClient implements PeerClient {
     private final class Link implements PeerFrames.Receiver {
         private @Nullable Channel channel;
         private @Nullable PeerFrames frames;
+        private boolean negotiating;
+        private @Nullable PeerVersions versions;
 
         void open(SocketChannel opened) {
             var receive = new ReceiveAllocator();
@@ -414,6 +454,20 @@ final class NettyPeerClient implements PeerClient {
 
         boolean isOpen() {
             return channel != null && channel.isActive();
+        }
+
+        /// Sends in a form that the other node serves, or fails this request alone.
+        void sendAgreed(Pending pending) {
+            try {
+                if (versions != null) {
+                    pending.adapt(versions);
+                }
+            } catch (ApiException e) {
+                pending.releaseFrame();
+                pending.fail(e.error(), String.valueOf(e.getMessage()));
+                return;
+            }
+            send(pending);
         }
 
         void send(Pending pending) {
@@ -469,6 +523,11 @@ final class NettyPeerClient implements PeerClient {
             this.correlationId = correlationId;
         }
 
+        /// Makes the frame fit the other node.
+        ///
+        /// @throws ApiException if it cannot
+        abstract void adapt(PeerVersions versions);
+
         /// Reads the answer behind its correlation id.
         abstract void read(ByteBuf body);
 
@@ -512,13 +571,38 @@ final class NettyPeerClient implements PeerClient {
 
     private final class KafkaPending extends Pending {
         private final ApiKey api;
-        private final short version;
+        private short version;
         final CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
 
         KafkaPending(ApiKey api, short version, int correlationId) {
             super(correlationId);
             this.api = api;
             this.version = version;
+        }
+
+        /// The sender has encoded the request before the connection existed, and may have reused its objects since.
+        @Override
+        void adapt(PeerVersions versions) {
+            short agreed = versions.choose(api, version);
+            if (agreed == version) {
+                return;
+            }
+            var in = new ByteBufReadable(
+                    Objects.requireNonNull(frame).duplicate().skipBytes(Integer.BYTES));
+            new RequestHeaderData().read(in, api.requestHeaderVersion(version));
+            Message request = api.newRequest();
+            request.read(in, version);
+            ByteBuf older;
+            try {
+                older = encode(api, agreed, correlationId, request);
+            } catch (UnsupportedFieldException e) {
+                throw new ApiException(
+                        Errors.UNSUPPORTED_VERSION,
+                        "it serves " + api + " up to version " + agreed + ": " + e.getMessage());
+            }
+            releaseFrame();
+            frame = older;
+            version = agreed;
         }
 
         @Override
@@ -545,8 +629,16 @@ final class NettyPeerClient implements PeerClient {
     private final class OwnPending extends Pending {
         final CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
 
-        OwnPending(int correlationId) {
+        private final MoldauVersion needed;
+
+        OwnPending(MoldauVersion needed, int correlationId) {
             super(correlationId);
+            this.needed = needed;
+        }
+
+        @Override
+        void adapt(PeerVersions versions) {
+            versions.require(needed);
         }
 
         @Override

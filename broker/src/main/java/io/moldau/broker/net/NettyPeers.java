@@ -36,6 +36,7 @@ public final class NettyPeers implements PeerClients {
     private final PeerLimits limits;
     private final @Nullable PeerTls tls;
     private final @Nullable PeerLogin login;
+    private final boolean negotiates;
 
     /// Without TLS.
     public NettyPeers(EventLoops loops, Executor lookups, String clientIdPrefix, PeerLimits limits) {
@@ -47,7 +48,7 @@ public final class NettyPeers implements PeerClients {
     /// @param tls what connections are encrypted by; null if they are not
     public NettyPeers(
             EventLoops loops, Executor lookups, String clientIdPrefix, PeerLimits limits, @Nullable PeerTls tls) {
-        this(loops, new PeerAddresses(lookups), clientIdPrefix, limits, tls, null);
+        this(loops, new PeerAddresses(lookups), clientIdPrefix, limits, tls, null, false);
     }
 
     private NettyPeers(
@@ -56,7 +57,9 @@ public final class NettyPeers implements PeerClients {
             String clientIdPrefix,
             PeerLimits limits,
             @Nullable PeerTls tls,
-            @Nullable PeerLogin login) {
+            @Nullable PeerLogin login,
+            boolean negotiates) {
+        this.negotiates = negotiates;
         this.tls = tls;
         this.login = login;
         this.loops = loops;
@@ -72,13 +75,28 @@ public final class NettyPeers implements PeerClients {
     public NettyPeers loggingInBy(@Nullable PeerMechanism mechanism, Executor work) {
         return mechanism == null
                 ? this
-                : new NettyPeers(loops, addresses, clientIdPrefix, limits, tls, new PeerLogin(mechanism, work));
+                : new NettyPeers(
+                        loops, addresses, clientIdPrefix, limits, tls, new PeerLogin(mechanism, work), negotiates);
+    }
+
+    /// The same for nodes that may run another release: each connection begins with ApiVersions.
+    public NettyPeers negotiating() {
+        return new NettyPeers(loops, addresses, clientIdPrefix, limits, tls, login, true);
     }
 
     @Override
     public PeerClient connect(String host, int port, String purpose) {
         return new NettyPeerClient(
-                loops, loops.group().next(), addresses, host, port, clientIdPrefix + "-" + purpose, limits, tls, login);
+                loops,
+                loops.group().next(),
+                addresses,
+                host,
+                port,
+                clientIdPrefix + "-" + purpose,
+                limits,
+                tls,
+                login,
+                negotiates);
     }
 
     @Override

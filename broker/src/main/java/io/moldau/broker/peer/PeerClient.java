@@ -1,5 +1,6 @@
 package io.moldau.broker.peer;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -14,16 +15,23 @@ import java.util.concurrent.CompletableFuture;
 /// [io.moldau.common.ApiException]:
 ///  * `NETWORK_EXCEPTION`: the connection was refused or broke, the client was closed, or too many requests are open;
 ///  * `REQUEST_TIMED_OUT`: no answer came in time. The connection is then given up, and with it all that were behind;
+///  * `UNSUPPORTED_VERSION`: the other node's release cannot serve the request, which was not sent ([PeerVersions]);
 ///  * for [#call] also whatever error the other node answered.
 public interface PeerClient extends AutoCloseable {
 
-    /// Sends a request of the Kafka protocol, in a version that the caller knows the other node to serve. Whoever gets
-    /// the answer closes it: record bytes inside it are slices of the received frame.
+    /// Sends a request of the Kafka protocol in this version, or in the highest one below it that the other node serves
+    /// and that can express the request. The caller closes the response: record bytes inside it are slices of the
+    /// received frame.
     CompletableFuture<PeerResponse> send(short apiVersion, Message request, long timeoutMs);
 
-    /// Sends one of the nodes' own requests: bytes under an API key of [NodeApi]. The body is sent as it is between its
+    /// Sends one of the nodes' own requests: bytes under a key from 20000 on. The body is sent as it is between its
     /// position and limit and must not change until the answer is there. The answer is the caller's to keep.
     CompletableFuture<ByteBuffer> call(short apiKey, ByteBuffer body, long timeoutMs);
+
+    /// The same for a request that only releases from this level on understand.
+    default CompletableFuture<ByteBuffer> call(short apiKey, MoldauVersion needed, ByteBuffer body, long timeoutMs) {
+        return call(apiKey, body, timeoutMs);
+    }
 
     /// Gives the connection up. Every open request fails with `NETWORK_EXCEPTION`, and so does every later one.
     @Override

@@ -36,6 +36,7 @@ import io.moldau.broker.quota.ConnectionRates;
 import io.moldau.broker.replica.Durability;
 import io.moldau.broker.replica.ThrottledReplicas;
 import io.moldau.broker.replica.TopicSettings;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.time.Time;
 import io.moldau.log.clean.CleanerConfig;
@@ -64,7 +65,7 @@ import java.util.random.RandomGenerator;
 /// below what an operator may set.
 public class BrokerSettings {
 
-    /// The level of `metadata.version` this release writes and reads: that of Kafka 4.4.
+    /// The level of `metadata.version` that clients and tools are shown: that of Kafka 4.4.
     private static final short METADATA_VERSION = 33;
 
     /// On in new clusters, as in Kafka since 4.1.
@@ -84,12 +85,20 @@ public class BrokerSettings {
 
     /// The features this node supports (KIP-584).
     public static final Map<String, VersionRange> FEATURES = Map.of(
-            FeaturesImage.METADATA_VERSION, new VersionRange(METADATA_VERSION, METADATA_VERSION),
-            FeaturesImage.ELIGIBLE_LEADER_REPLICAS, new VersionRange((short) 0, ELIGIBLE_LEADER_REPLICAS),
-            FeaturesImage.TRANSACTION_VERSION, new VersionRange((short) 0, TRANSACTION_VERSION),
-            FeaturesImage.GROUP_VERSION, new VersionRange((short) 0, GROUP_VERSION),
-            FeaturesImage.STREAMS_VERSION, new VersionRange((short) 0, STREAMS_VERSION),
-            FeaturesImage.SHARE_VERSION, new VersionRange((short) 0, SHARE_VERSION));
+            FeaturesImage.METADATA_VERSION,
+            new VersionRange(METADATA_VERSION, METADATA_VERSION),
+            FeaturesImage.ELIGIBLE_LEADER_REPLICAS,
+            new VersionRange((short) 0, ELIGIBLE_LEADER_REPLICAS),
+            FeaturesImage.TRANSACTION_VERSION,
+            new VersionRange((short) 0, TRANSACTION_VERSION),
+            FeaturesImage.GROUP_VERSION,
+            new VersionRange((short) 0, GROUP_VERSION),
+            FeaturesImage.STREAMS_VERSION,
+            new VersionRange((short) 0, STREAMS_VERSION),
+            FeaturesImage.SHARE_VERSION,
+            new VersionRange((short) 0, SHARE_VERSION),
+            MoldauVersion.FEATURE,
+            new VersionRange(MoldauVersion.OLDEST.level(), MoldauVersion.LATEST.level()));
 
     private static final int MEBIBYTE = 1 << 20;
     private static final int SALT_BYTES = 25;
@@ -239,12 +248,20 @@ public class BrokerSettings {
                                 config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS))),
                 config.interBrokerListener(),
                 Map.of(
-                        FeaturesImage.METADATA_VERSION, METADATA_VERSION,
-                        FeaturesImage.ELIGIBLE_LEADER_REPLICAS, ELIGIBLE_LEADER_REPLICAS,
-                        FeaturesImage.TRANSACTION_VERSION, TRANSACTION_VERSION,
-                        FeaturesImage.GROUP_VERSION, GROUP_VERSION,
-                        FeaturesImage.STREAMS_VERSION, STREAMS_VERSION,
-                        FeaturesImage.SHARE_VERSION, SHARE_VERSION),
+                        FeaturesImage.METADATA_VERSION,
+                        METADATA_VERSION,
+                        FeaturesImage.ELIGIBLE_LEADER_REPLICAS,
+                        ELIGIBLE_LEADER_REPLICAS,
+                        FeaturesImage.TRANSACTION_VERSION,
+                        TRANSACTION_VERSION,
+                        FeaturesImage.GROUP_VERSION,
+                        GROUP_VERSION,
+                        FeaturesImage.STREAMS_VERSION,
+                        STREAMS_VERSION,
+                        FeaturesImage.SHARE_VERSION,
+                        SHARE_VERSION,
+                        MoldauVersion.FEATURE,
+                        MoldauVersion.LATEST.level()),
                 new ControllerSettings.MutationWindow(
                         config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_NUM),
                         config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS)));

@@ -1,7 +1,10 @@
 package io.moldau.metadata.channel;
 
 import io.moldau.common.Errors;
+import io.moldau.common.InvariantViolation;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Repeats;
 import io.moldau.common.time.Time;
@@ -321,6 +324,10 @@ public final class MetadataFetcher implements AutoCloseable {
             load();
             fetch();
         } catch (IOException e) {
+            if (e instanceof NewerFormatException newer && newer.what().equals(MoldauVersion.FEATURE)) {
+                // Every controller has that level, and will keep it.
+                throw new InvariantViolation("This node is too old for its cluster. " + e.getMessage());
+            }
             retry(channel, "the snapshot cannot be used: " + e.getMessage());
         }
     }

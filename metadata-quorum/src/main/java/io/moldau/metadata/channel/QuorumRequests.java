@@ -3,6 +3,7 @@ package io.moldau.metadata.channel;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.Controller;
@@ -197,9 +198,31 @@ final class QuorumRequests {
         var voter = new Voter(request.voterId(), request.voterDirectoryId(), listener.host(), listener.port());
         long leftMs = TimeUnit.NANOSECONDS.toMillis(context.deadlineNanos() - time.nanoseconds());
         return answered(
-                quorum.addVoter(voter, Math.clamp(leftMs, 1, Math.max(1, request.timeoutMs()))),
+                requireLevel(voter)
+                        .thenCompose(_ ->
+                                quorum.addVoter(voter, Math.clamp(leftMs, 1, Math.max(1, request.timeoutMs())))),
                 new AddRaftVoterResponseData().setErrorMessage(null),
                 refused);
+    }
+
+    /// A voter that is too old would halt at the log, and count against the majority. One that does not respond is left
+    /// to the quorum, which refuses it.
+    private CompletableFuture<Void> requireLevel(Voter voter) {
+        short level = quorum.applied().image().features().level(MoldauVersion.FEATURE);
+        if (level == 0 || voter.host().isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return quorum.highestLevels(List.of(voter)).thenAccept(levels -> {
+            int highest = levels.getOrDefault(voter.nodeId(), (int) level);
+            if (highest < level) {
+                throw new ApiException(
+                        Errors.INVALID_REQUEST,
+                        "Controller " + voter.nodeId() + " is too old to vote: the cluster is at level " + level
+                                + " of "
+                                + MoldauVersion.FEATURE + ", and the highest level of its release is " + highest
+                                + ". Start it with the release that the other nodes run.");
+            }
+        });
     }
 
     private CompletableFuture<Message> remove(RemoveRaftVoterRequestData request) {

@@ -110,6 +110,12 @@ final class BrokerLiveness {
         }
     }
 
+    /// Whether this controller has had a heartbeat under the registration, and its session has not ended.
+    boolean isHeard(BrokerRegistration broker) {
+        return heartbeats.hasValidSession(broker.id(), broker.epoch(), time.nanoseconds())
+                && heartbeats.isCaughtUp(broker.id());
+    }
+
     /// Any thread.
     void connectionEnded(int brokerId, long brokerEpoch) {
         queue.signal(() -> {
@@ -246,7 +252,7 @@ final class BrokerLiveness {
                 crashes.probed(due, false, now);
                 continue;
             }
-            watch.isGone(Objects.requireNonNull(queue.image().cluster().broker(due.brokerId())))
+            var _ = watch.isGone(Objects.requireNonNull(queue.image().cluster().broker(due.brokerId())))
                     .whenComplete((gone, failure) ->
                             queue.signal(() -> probed(due, failure == null && Boolean.TRUE.equals(gone), probedIn)));
         }
@@ -264,6 +270,7 @@ final class BrokerLiveness {
     }
 
     /// On the thread that applies metadata, also in a standby.
+    @SuppressWarnings("ReferenceEquality") // An unchanged image is the same object, and equals is slow.
     void onApplied() {
         ClusterImage cluster = quorum.applied().image().cluster();
         if (watched.getAndSet(cluster) != cluster) {

@@ -20,7 +20,6 @@ import io.moldau.metadata.controller.op.ElectLeaders;
 import io.moldau.metadata.controller.op.ListPartitionReassignments;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
-import io.moldau.metadata.controller.op.UpdateFeatures;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
@@ -49,7 +48,6 @@ import io.moldau.wire.message.RenewDelegationTokenResponseData;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterControllerRequestData;
 import io.moldau.wire.message.UpdateFeaturesRequestData;
-import io.moldau.wire.message.UpdateFeaturesResponseData;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,7 +106,7 @@ public final class ControllerOperations {
                     UnregisterControllerRequestData.class,
                     _ -> plain(new RegisterController()::unregister)),
             row("controllerMoved", RegisterController.Moved.class, _ -> plain(new RegisterController()::moved)),
-            row("updateFeatures", UpdateFeaturesRequestData.class, ControllerOperations::updateFeatures),
+            row("updateFeatures", UpdateFeaturesRequestData.class, FeatureUpdates::new),
             row(
                     "assignReplicasToDirs",
                     AssignReplicasToDirsRequestData.class,
@@ -227,11 +225,5 @@ public final class ControllerOperations {
             ControllerParts p) {
         return (image, context, request) ->
                 p.tokens().expire(image, request, context.principal(), p.time().milliseconds());
-    }
-
-    private static ControllerOperation<UpdateFeaturesRequestData, UpdateFeaturesResponseData> updateFeatures(
-            ControllerParts p) {
-        var update = new UpdateFeatures(p.settings());
-        return (image, context, request) -> update.plan(image, request, p.nodeId(), context.apiVersion());
     }
 }

@@ -11,12 +11,14 @@ import io.moldau.common.ApiException;
 /// Owned by the controller's thread; [#submit], [#signal] and [#leaderChanged] are for any.
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.Applied;
 import io.moldau.metadata.quorum.MetadataQuorum;
+import io.moldau.metadata.record.FormatLevels;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayDeque;
@@ -58,6 +60,7 @@ final class OperationQueue {
     private final Time time;
     private final ControllerMetrics metrics;
     private final FaultHandler faults;
+    private final FormatLevels formats;
     private final Consumer<String> appendFailed;
 
     private final AtomicInteger queued = new AtomicInteger();
@@ -131,7 +134,9 @@ final class OperationQueue {
             Time time,
             ControllerMetrics metrics,
             FaultHandler faults,
+            FormatLevels formats,
             Consumer<String> appendFailed) {
+        this.formats = formats;
         this.nodeId = nodeId;
         this.quorum = quorum;
         this.loop = loop;
@@ -198,6 +203,9 @@ final class OperationQueue {
         base = image;
         Pending<Boolean> activation = own("activate", _ -> ControllerResult.answer(true), _ -> opened.run());
         activation.response = true;
+        var after = new MetadataDelta(image);
+        after.replayAll(first);
+        requireLevel(activation, after.current().features().moldauVersion(), first);
         append(first, List.of(activation));
     }
 
@@ -326,6 +334,7 @@ final class OperationQueue {
         ControllerResult<T> result;
         try {
             result = pending.plan.apply(before);
+            requireLevel(pending, before.features().moldauVersion(), result.records());
         } catch (ApiException e) {
             pending.error = e;
             return 0;
@@ -354,6 +363,19 @@ final class OperationQueue {
                     new MetadataChange(pending.client, pending.name, before, delta.current(), result.records());
         }
         return (int) Math.min(bytes, MAX_ATOMIC_BYTES);
+    }
+
+    /// Nothing is written that a node of the finalized level could not read.
+    private void requireLevel(Pending<?> pending, MoldauVersion finalized, List<MetadataRecord> records) {
+        try {
+            records.forEach(record -> formats.require(finalized, record));
+        } catch (ApiException e) {
+            if (pending.client == null) {
+                // No person gets this error.
+                LOG.warn("a controller operation is refused: operation={} reason=\"{}\"", pending.name, e.getMessage());
+            }
+            throw e;
+        }
     }
 
     private void append(List<MetadataRecord> records, List<Pending<?>> operations) {
@@ -397,10 +419,12 @@ final class OperationQueue {
         }
         MetadataBatch next = batch.rest().pollFirst();
         if (next != null) {
-            quorum.append(next).whenCompleteAsync((applied, failure) -> appended(batch, applied, failure), loop);
+            var _ = quorum.append(next)
+                    .whenCompleteAsync((applied, failure) -> appended(batch, applied, failure), loop);
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A batch is identified by its object.
     private void appended(InFlight batch, @Nullable Applied applied, @Nullable Throwable failure) {
         if (inFlight != batch) {
             return; // deactivated meanwhile, and answered then

@@ -22,6 +22,7 @@ import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumListener;
 import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.metadata.quota.MutationQuotas;
+import io.moldau.metadata.record.FormatLevels;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.protocol.Message;
@@ -130,7 +131,8 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         this.clusterId = clusterId;
         this.quorum = quorum;
         this.loop = loop;
-        this.queue = new OperationQueue(nodeId, quorum, loop, time, metrics, faults, this::deactivate);
+        this.queue =
+                new OperationQueue(nodeId, quorum, loop, time, metrics, faults, FormatLevels.CURRENT, this::deactivate);
         this.parts = new ControllerParts(
                 nodeId,
                 settings,
@@ -184,7 +186,12 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                 .thenCompose(operation -> queue.submit(
                         found.name(),
                         context,
-                        image -> operation.plan(image, context, request),
+                        image -> {
+                            if (request instanceof MessageLite own) {
+                                FormatLevels.CURRENT.require(image.features().moldauVersion(), own);
+                            }
+                            return operation.plan(image, context, request);
+                        },
                         (response, index) -> operation.applied(request, response, index)));
     }
 
@@ -255,7 +262,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private List<MetadataRecord> firstRecords(MetadataImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         if (image.isEmpty()) {
-            records.addAll(Bootstrap.records(clusterId, parts.settings(), parts.random()));
+            records.addAll(Bootstrap.records(clusterId, parts.settings(), quorum.foundingLevel(), parts.random()));
         } else if (!image.openTransaction().isEmpty()) {
             records.add(MetadataRecords.abortTransaction("controller " + parts.nodeId() + " took over"));
         }

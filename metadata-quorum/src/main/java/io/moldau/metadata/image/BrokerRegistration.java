@@ -80,7 +80,7 @@ public record BrokerRegistration(
                 record.getPartitionMemoryBytes());
     }
 
-    static Map<String, VersionRange> features(List<FeatureRange> ranges) {
+    public static Map<String, VersionRange> features(List<FeatureRange> ranges) {
         var features = new TreeMap<String, VersionRange>();
         for (FeatureRange range : ranges) {
             features.put(range.getName(), new VersionRange((short) range.getMinLevel(), (short) range.getMaxLevel()));

@@ -74,6 +74,10 @@ public final class MetadataDelta {
     /// @throws InvariantViolation if the record cannot apply to this state, or was written by a release that this one
     ///     cannot read
     public void replay(MetadataRecord record) {
+        String unsupported = MetadataRecords.unsupportedLevel(record);
+        if (unsupported != null) {
+            throw new InvariantViolation(unsupported);
+        }
         if (record.getMinReaderVersion() > MetadataRecords.READER_VERSION) {
             throw new InvariantViolation("a metadata record needs a reader of version " + record.getMinReaderVersion()
                     + ", this release has version " + MetadataRecords.READER_VERSION

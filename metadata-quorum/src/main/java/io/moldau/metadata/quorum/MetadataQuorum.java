@@ -2,10 +2,13 @@ package io.moldau.metadata.quorum;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +80,21 @@ public interface MetadataQuorum extends AutoCloseable {
     /// What the library below tells of itself.
     default OwnMetrics ownMetrics() {
         return OwnMetrics.NONE;
+    }
+
+    /// The highest level of `moldau.version` that all controllers which found this cluster support.
+    default int foundingLevel() {
+        return MoldauVersion.LATEST.level();
+    }
+
+    /// Asks the processes that run at these addresses now for the highest level of `moldau.version` that they support.
+    /// Completes within seconds and never fails; a controller that does not respond has no entry.
+    ///
+    /// @param controllers other than this one, voters or not; one may be listed with several addresses
+    default CompletableFuture<Map<Integer, Integer>> highestLevels(List<Voter> controllers) {
+        var levels = new HashMap<Integer, Integer>();
+        controllers.forEach(controller -> levels.put(controller.nodeId(), (int) MoldauVersion.LATEST.level()));
+        return CompletableFuture.completedFuture(levels);
     }
 
     /// Makes a controller a voter, once it has the log. It must run and be reachable. Asked of the leader.

@@ -1,17 +1,32 @@
 package io.moldau.metadata.record;
 
 import io.moldau.common.Endpoint;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Conversions between records and values, and shorthand for wrapping a record.
 public final class MetadataRecords {
 
-    /// The record layout this release reads and writes; see `min_reader_version`.
-    public static final int READER_VERSION = 0;
+    /// The highest `min_reader_version` that this release reads.
+    public static final int READER_VERSION = MoldauVersion.LATEST.level();
 
     private MetadataRecords() {}
+
+    /// Why this release cannot go on after the record, if it finalizes a level of `moldau.version` that is too high.
+    public static @Nullable String unsupportedLevel(MetadataRecord record) {
+        if (!record.hasFeatureLevel()) {
+            return null;
+        }
+        long level = Integer.toUnsignedLong(record.getFeatureLevel().getLevel());
+        return record.getFeatureLevel().getName().equals(MoldauVersion.FEATURE) && level > READER_VERSION
+                ? "This node is too old for its cluster: the cluster has finalized level " + level + " of "
+                        + MoldauVersion.FEATURE + ", and this release supports levels " + MoldauVersion.OLDEST.level()
+                        + " to " + READER_VERSION + ". Start the node with the newer release that the others run."
+                : null;
+    }
 
     public static Id id(Uuid uuid) {
         return Id.newBuilder()
@@ -61,8 +76,12 @@ public final class MetadataRecords {
         return MetadataRecord.newBuilder().setCluster(record).build();
     }
 
+    /// The record of a level of `moldau.version` also halts releases that do not know that feature.
     public static MetadataRecord of(FeatureLevelRecord record) {
-        return MetadataRecord.newBuilder().setFeatureLevel(record).build();
+        return MetadataRecord.newBuilder()
+                .setMinReaderVersion(record.getName().equals(MoldauVersion.FEATURE) ? record.getLevel() : 0)
+                .setFeatureLevel(record)
+                .build();
     }
 
     public static MetadataRecord of(RegisterControllerRecord record) {

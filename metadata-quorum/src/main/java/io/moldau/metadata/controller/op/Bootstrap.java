@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.ConfigResource;
@@ -11,7 +12,6 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -20,21 +20,27 @@ public final class Bootstrap {
 
     private Bootstrap() {}
 
+    /// For founders that all run this release.
+    public static List<MetadataRecord> records(Uuid clusterId, ControllerSettings settings, RandomGenerator random) {
+        return records(clusterId, settings, MoldauVersion.LATEST.level(), random);
+    }
+
     /// @param settings tell the levels to finalize, and the `min.insync.replicas` of the cluster: with eligible leaders
     ///     it is part of the metadata, so that controller and brokers never go by different ones
     /// @param random draws the incarnation, which tells this cluster from another of the same id
-    public static List<MetadataRecord> records(Uuid clusterId, ControllerSettings settings, RandomGenerator random) {
-        Map<String, Short> features = settings.features();
+    /// @param foundingLevel the highest level of `moldau.version` that all founding controllers support
+    public static List<MetadataRecord> records(
+            Uuid clusterId, ControllerSettings settings, int foundingLevel, RandomGenerator random) {
+        var features = new TreeMap<>(settings.features());
+        features.computeIfPresent(MoldauVersion.FEATURE, (_, level) -> (short) Math.min(level, foundingLevel));
+        features.remove(MoldauVersion.FEATURE, (short) 0);
         var records = new ArrayList<MetadataRecord>();
         records.add(MetadataRecords.of(ClusterRecord.newBuilder()
                 .setClusterId(MetadataRecords.id(clusterId))
                 .setIncarnation(MetadataRecords.id(Uuid.random(random)))
                 .build()));
-        new TreeMap<>(features)
-                .forEach((name, level) -> records.add(MetadataRecords.of(FeatureLevelRecord.newBuilder()
-                        .setName(name)
-                        .setLevel(level)
-                        .build())));
+        features.forEach((name, level) -> records.add(MetadataRecords.of(
+                FeatureLevelRecord.newBuilder().setName(name).setLevel(level).build())));
         if (features.getOrDefault(FeaturesImage.ELIGIBLE_LEADER_REPLICAS, (short) 0) >= 1) {
             records.add(MetadataRecords.of(ConfigRecord.newBuilder()
                     .setResourceType(ConfigResource.Type.BROKER.code())

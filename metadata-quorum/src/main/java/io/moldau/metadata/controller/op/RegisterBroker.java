@@ -152,6 +152,10 @@ public final class RegisterBroker {
                     "Broker " + request.getBrokerId() + " names no listener; set advertised.listeners.");
         }
         checkLogDirs(image, request);
+        UpgradeReadiness.requireSupport(
+                image,
+                "Broker " + request.getBrokerId(),
+                UpgradeReadiness.supported(BrokerRegistration.features(request.getFeaturesList())));
         for (Map.Entry<String, Short> feature :
                 image.features().finalizedLevels().entrySet()) {
             checkFeature(request, feature.getKey(), feature.getValue());

@@ -32,6 +32,8 @@ public final class RegisterController {
                     "Controller " + request.controllerId() + " needs an id from 0 on and a controller listener.");
         }
         ControllerRegistration registration = registration(request);
+        UpgradeReadiness.requireSupport(
+                image, "Controller " + registration.id(), UpgradeReadiness.supported(registration.features()));
         var answer = new ControllerRegistrationResponseData().setErrorMessage(null);
         return registration.equals(image.cluster().controller(request.controllerId()))
                 ? ControllerResult.answer(answer)

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -48,6 +49,16 @@ public final class UpdateFeatures {
     ///     feature has a result
     public ControllerResult<UpdateFeaturesResponseData> plan(
             MetadataImage image, UpdateFeaturesRequestData request, int controllerId, short apiVersion) {
+        return plan(image, request, controllerId, apiVersion, UpgradeReadiness.UNKNOWN);
+    }
+
+    /// The same with what it takes to raise `moldau.version`.
+    public ControllerResult<UpdateFeaturesResponseData> plan(
+            MetadataImage image,
+            UpdateFeaturesRequestData request,
+            int controllerId,
+            short apiVersion,
+            UpgradeReadiness readiness) {
         if (image.cluster().controller(controllerId) == null) {
             throw new ApiException(
                     Errors.FEATURE_UPDATE_FAILED,
@@ -60,7 +71,7 @@ public final class UpdateFeatures {
                 throw refused(update, "It is named twice.");
             }
             int type = apiVersion == 0 ? (update.allowDowngrade() ? SAFE_DOWNGRADE : UPGRADE) : update.upgradeType();
-            check(image, update, type);
+            check(image, update, type, readiness);
             if (update.maxVersionLevel() != image.features().level(update.feature())) {
                 levels.add(MetadataRecords.of(FeatureLevelRecord.newBuilder()
                         .setName(update.feature())
@@ -85,7 +96,7 @@ public final class UpdateFeatures {
         return ControllerResult.of(records, answer);
     }
 
-    private static void check(MetadataImage image, FeatureUpdateKey update, int type) {
+    private static void check(MetadataImage image, FeatureUpdateKey update, int type, UpgradeReadiness readiness) {
         String feature = update.feature();
         short before = image.features().level(feature);
         short after = update.maxVersionLevel();
@@ -94,6 +105,9 @@ public final class UpdateFeatures {
         }
         if (type < UPGRADE || type > UNSAFE_DOWNGRADE) {
             throw refused(update, "There is no kind of upgrade " + type + ".");
+        }
+        if (feature.equals(MoldauVersion.FEATURE)) {
+            checkMoldauVersion(image, update, readiness);
         }
         for (ControllerRegistration controller : image.cluster().controllers()) {
             checkSupport(update, "Controller " + controller.id(), controller.features());
@@ -115,6 +129,21 @@ public final class UpdateFeatures {
         }
         if (feature.equals(FeaturesImage.ELIGIBLE_LEADER_REPLICAS) && after < before && type == SAFE_DOWNGRADE) {
             checkNobodyWaits(image, update);
+        }
+    }
+
+    private static void checkMoldauVersion(MetadataImage image, FeatureUpdateKey update, UpgradeReadiness readiness) {
+        short before = image.features().level(MoldauVersion.FEATURE);
+        if (update.maxVersionLevel() < before) {
+            throw refused(
+                    update,
+                    "Level " + before
+                            + " is finalized, and it never goes down: nodes have written files of that level.");
+        }
+        List<UpgradeBlocker> blockers =
+                update.maxVersionLevel() > before ? readiness.blockers(image, update.maxVersionLevel()) : List.of();
+        if (!blockers.isEmpty()) {
+            throw refused(update, "These nodes block it:" + UpgradeBlocker.lines(blockers));
         }
     }
 

@@ -2,13 +2,17 @@ package io.moldau.metadata.image.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.message.SnapshotFooter;
 import io.moldau.metadata.message.SnapshotHeader;
 import io.moldau.metadata.record.MetadataBatch;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,7 +28,8 @@ public final class ImageReader {
     private ImageReader() {}
 
     /// @throws CorruptSnapshotException if the snapshot is damaged or incomplete
-    /// @throws io.moldau.common.disk.NewerFormatException if it names a newer version, which no checksum covers
+    /// @throws io.moldau.common.disk.NewerFormatException if it names a newer version, which no checksum covers,
+    ///     or holds a level of `moldau.version` that this release does not support
     public static Loaded read(InputStream stream) throws IOException {
         var in = new DataInputStream(stream);
         try {
@@ -55,6 +60,7 @@ public final class ImageReader {
                 }
                 MetadataBatch batch = MetadataBatch.parseFrom(frame(in, kind, SnapshotFormat.BATCH));
                 records += batch.getRecordsCount();
+                refuseNewerLevel(batch);
                 delta.replay(batch);
             }
             var provenance = new MetadataProvenance(header.getIndex(), header.getTerm(), header.getTimestampMs());
@@ -66,6 +72,18 @@ public final class ImageReader {
             throw new CorruptSnapshotException("the snapshot ends before its footer");
         } catch (InvalidProtocolBufferException e) {
             throw new CorruptSnapshotException("a frame of the snapshot does not parse: " + e.getMessage());
+        }
+    }
+
+    private static void refuseNewerLevel(MetadataBatch batch) throws NewerFormatException {
+        for (MetadataRecord record : batch.getRecordsList()) {
+            if (MetadataRecords.unsupportedLevel(record) != null) {
+                throw new NewerFormatException(
+                        "The metadata snapshot",
+                        MoldauVersion.FEATURE,
+                        record.getFeatureLevel().getLevel(),
+                        MoldauVersion.LATEST.level());
+            }
         }
     }
 

@@ -1,6 +1,8 @@
 package io.moldau.metadata.image.snapshot;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.common.InvariantViolation;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.AclsImage;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClientQuotasImage;
@@ -16,6 +18,7 @@ import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.CountersRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
+import io.moldau.metadata.record.FormatLevels;
 import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
@@ -47,7 +50,13 @@ public final class ImageWriter {
     ///
     /// @param index where the log stands, which may be past the image's last batch
     public static void write(MetadataImage image, long index, int term, OutputStream out) throws IOException {
+        write(image, index, term, out, FormatLevels.CURRENT);
+    }
+
+    static void write(MetadataImage image, long index, int term, OutputStream out, FormatLevels formats)
+            throws IOException {
         var writer = new ImageWriter(out);
+        MoldauVersion level = image.features().moldauVersion();
         try {
             writer.out.writeLong(SnapshotFormat.MAGIC);
             writer.frame(
@@ -57,7 +66,14 @@ public final class ImageWriter {
                             .setTerm(term)
                             .setTimestampMs(image.provenance().timestampMs())
                             .build());
-            records(image, writer::add);
+            records(image, record -> {
+                FormatLevels.Need need = formats.beyond(level, record);
+                if (need != null) {
+                    throw new InvariantViolation("a snapshot of level " + level.level() + " would hold " + need.what()
+                            + ", which is of level " + need.level().level());
+                }
+                writer.add(record);
+            });
             writer.endBatch();
             writer.frame(
                     SnapshotFormat.FOOTER,

@@ -10,12 +10,14 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.message.ControllerStatus;
+import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,7 @@ public final class Admission implements AutoCloseable {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int MAX_OPEN_REQUESTS = 64;
+    private static final long LEVELS_TIMEOUT_MS = 3000;
 
     /// This controller's member of the quorum.
     public interface Member {
@@ -275,6 +278,26 @@ public final class Admission implements AutoCloseable {
     /// Where this voter of a dynamic quorum has responded in person; null if it has not.
     public @Nullable PeerAddress addressOf(String key) {
         return peers.addressOf(key);
+    }
+
+    /// The highest level of `moldau.version` that the controllers which found a cluster with this one support.
+    public int foundingLevel() {
+        return PeerLevels.founding(settings.nodeId(), settings.fixedIds(), peers.latest());
+    }
+
+    /// Asks these controllers now for the highest level that each supports. One that does not respond has no entry.
+    public CompletableFuture<Map<Integer, Integer>> highestLevels(List<Voter> controllers) {
+        if (controllers.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        var levels = new CompletableFuture<Map<Integer, Integer>>();
+        thread.later(0, () -> {
+            ControllerStatus own = status(memberState());
+            var _ = peers.ask(PeerLevels.addresses(controllers), own)
+                    .thenAccept(survey -> levels.complete(PeerLevels.highest(controllers, survey, own)));
+        });
+        // The thread may have ended, or wait for a disk.
+        return levels.completeOnTimeout(Map.of(), LEVELS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     // ---- Its own thread.

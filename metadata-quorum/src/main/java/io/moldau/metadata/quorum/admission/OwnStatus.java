@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.admission;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.message.ControllerAddress;
@@ -74,6 +75,7 @@ final class OwnStatus {
                 .setListening(settings.listenMs() > 0 && (!listens || time.nanoseconds() - listenUntilNanos < 0))
                 .setMayFound(settings.mayFound())
                 .setFoundingOrdered(foundingOrdered)
+                .setHighestLevel(MoldauVersion.LATEST.level())
                 .setStartedMs(startedMs)
                 .setStartedNanos(startedNanos);
         Uuid cluster = clusterId;

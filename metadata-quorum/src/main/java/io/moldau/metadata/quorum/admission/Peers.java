@@ -155,7 +155,7 @@ final class Peers {
                 && hints.add(address);
     }
 
-    private static boolean isOfCluster(ControllerStatus status, ControllerStatus own) {
+    static boolean isOfCluster(ControllerStatus status, ControllerStatus own) {
         return !status.hasClusterId()
                 || !own.hasClusterId()
                 || status.getClusterId().equals(own.getClusterId());

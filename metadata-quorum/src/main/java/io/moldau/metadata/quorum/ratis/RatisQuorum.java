@@ -633,6 +633,16 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
+    public int foundingLevel() {
+        return admission.foundingLevel();
+    }
+
+    @Override
+    public CompletableFuture<Map<Integer, Integer>> highestLevels(List<Voter> controllers) {
+        return admission.highestLevels(controllers);
+    }
+
+    @Override
     public OwnMetrics ownMetrics() {
         return RatisMetrics.all();
     }

@@ -1,7 +1,9 @@
 package io.moldau.metadata.quorum.transport;
 
+import io.moldau.common.MoldauVersion;
 /// The kinds of messages between voters. Each kind has a connection of its own to each voter, so that none waits
 /// behind another: a heartbeat behind a snapshot would cost the leader its leadership.
+
 public enum RaftMessage {
     /// A candidate asks for a vote, or whether it would get one.
     VOTE(1),
@@ -32,8 +34,20 @@ public enum RaftMessage {
 
     private final byte code;
 
+    private final MoldauVersion since;
+
     RaftMessage(int code) {
+        this(code, MoldauVersion.LEVEL_0);
+    }
+
+    RaftMessage(int code, MoldauVersion since) {
         this.code = (byte) code;
+        this.since = since;
+    }
+
+    /// It is not sent to a controller whose release is below this level.
+    public MoldauVersion since() {
+        return since;
     }
 
     /// What stands for it on the wire.

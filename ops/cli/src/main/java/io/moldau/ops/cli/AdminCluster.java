@@ -154,6 +154,11 @@ final class AdminCluster implements Cluster {
                 admin.removeRaftVoter(nodeId, theirs(directoryId)).all());
     }
 
+    @Override
+    public Versions versions() {
+        return new AdminVersions(admin, calls, this);
+    }
+
     private static Uuid ours(org.apache.kafka.common.Uuid id) {
         return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }

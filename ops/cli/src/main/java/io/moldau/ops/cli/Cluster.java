@@ -43,6 +43,10 @@ public interface Cluster extends AutoCloseable {
 
     void removeVoter(int nodeId, Uuid directoryId);
 
+    // ---- Upgrades.
+
+    Versions versions();
+
     // ---- Brokers.
 
     /// Ordered by id.

@@ -77,6 +77,11 @@ public class FakeCluster implements Cluster {
     }
 
     @Override
+    public Versions versions() {
+        throw new UnsupportedOperationException("only tests of upgrades have versions");
+    }
+
+    @Override
     public Quorum quorum() {
         return Quorums.THREE;
     }

@@ -1,6 +1,7 @@
 package io.moldau.ops.metrics;
 
 import io.moldau.broker.NodeView;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
@@ -68,6 +69,8 @@ final class ClusterSource implements MetricSource {
         into.add(ReplicaCatalog.METADATA_SILENCE, progress.silentNanos() / 1e9);
         into.add(ReplicaCatalog.METADATA_OFFSET, image.offset());
         into.add(ReplicaCatalog.METADATA_TIMESTAMP, image.provenance().timestampMs());
+        into.add(ReplicaCatalog.FINALIZED_LEVEL, image.features().level(MoldauVersion.FEATURE));
+        into.add(ReplicaCatalog.SUPPORTED_LEVEL, MoldauVersion.LATEST.level());
         into.add(
                 ReplicaCatalog.BROKERS,
                 image.cluster().brokers().stream()

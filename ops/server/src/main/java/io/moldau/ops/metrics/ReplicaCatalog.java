@@ -146,6 +146,12 @@ final class ReplicaCatalog {
     static final MetricDefinition METADATA_TIMESTAMP = gauge(
             "kafka_server_brokermetadatametrics_last_applied_record_timestamp",
             "When the controller wrote the last of it, in milliseconds since 1970.");
+    static final MetricDefinition FINALIZED_LEVEL =
+            gauge("moldau_version_finalized_level", "The cluster's level of moldau.version, as this node knows it.");
+    static final MetricDefinition SUPPORTED_LEVEL = gauge(
+            "moldau_version_supported_level",
+            "The highest level of moldau.version that this node's release supports. Above the finalized level until "
+                    + "'moldau upgrade finalize'.");
     static final MetricDefinition ACTIVE_CONTROLLER = gauge(
             "kafka_controller_kafkacontroller_activecontrollercount",
             "1 on the active controller, 0 on other controllers.");
@@ -174,6 +180,8 @@ final class ReplicaCatalog {
             METADATA_SILENCE,
             METADATA_OFFSET,
             METADATA_TIMESTAMP,
+            FINALIZED_LEVEL,
+            SUPPORTED_LEVEL,
             ACTIVE_CONTROLLER,
             OFFLINE_PARTITIONS,
             IMBALANCE,

@@ -53,6 +53,8 @@ class CommandJsonTest {
             access();
             ask("brokers", "");
             ask("quorum status", "");
+            ask("upgrade status", "");
+            ask("upgrade finalize", "");
             ask("explain broker", "1");
             ask("doctor", "");
             ask("bench", "produce -n 10 -w 0");

@@ -2,17 +2,31 @@ package io.moldau.ops.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Timeout;
@@ -21,18 +35,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three nodes of the previous release are upgraded, rolled back and upgraded again under load, in the way that
-/// ops/docs/upgrade.md describes. Every mix of releases also creates and deletes a topic and commits an offset.
+/// Three nodes of the previous release are upgraded, rolled back, upgraded again and finalized, in the way that
+/// ops/docs/upgrade.md describes. Meanwhile a producer writes with acks=all, and two groups copy its records in
+/// transactions. Every mix of releases also creates and deletes a topic and commits an offset.
 @EnabledIfSystemProperty(named = PreviousRelease.LAUNCHER, matches = ".+")
-@Timeout(900)
+@Timeout(1200)
 class RollingUpgradeIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String TOPIC = "orders";
     private static final TopicPartition READ = new TopicPartition(TOPIC, 0);
     private static final int PARTITIONS = 3;
+    private static final int PREVIOUS_LEVEL = MoldauVersion.LATEST.level() - 1;
+    private static final Pattern BLOCKS = Pattern.compile("(?m)^ *(\\d+) .* blocks *$");
 
-    private final List<String> topics = new ArrayList<>(List.of(TOPIC));
+    private static final String CLASSIC_COPY = "copy-classic";
+    private static final String CONSUMER_COPY = "copy-consumer";
+
+    private final List<String> topics = new ArrayList<>(List.of(TOPIC, CLASSIC_COPY, CONSUMER_COPY));
 
     @TempDir
     private Path folder;
@@ -42,7 +62,8 @@ class RollingUpgradeIT {
     void nothingIsLost(boolean dynamic) throws Exception {
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
                 .combined(3)
-                .with("offsets.topic.num.partitions", "1")
+                .with("offsets.topic.num.partitions", "3")
+                .with("transaction.state.log.num.partitions", "3")
                 // Each release must also read the other's snapshots.
                 .with("metadata.log.max.record.bytes.between.snapshots", "2048");
         if (dynamic) {
@@ -59,19 +80,37 @@ class RollingUpgradeIT {
                     SOON,
                     () -> cluster.view().brokers().size() == 3
                             && cluster.view().quorum().voters().size() == 3);
-            cluster.view().createTopic(TOPIC, PARTITIONS, Map.of());
+            for (String topic : topics) {
+                cluster.view().createTopic(topic, PARTITIONS, Map.of());
+            }
             changeMetadata(cluster);
-            try (var load = new PacedLoad(cluster.bootstrap(), TOPIC, PARTITIONS)) {
+            try (var load = new PacedLoad(cluster.bootstrap(), TOPIC, PARTITIONS);
+                    var classic = new CopyingLoad(cluster.bootstrap(), TOPIC, CLASSIC_COPY, "classic");
+                    var consumer = new CopyingLoad(cluster.bootstrap(), TOPIC, CONSUMER_COPY, "consumer")) {
+                Runnable progress = () -> {
+                    load.awaitProgress();
+                    classic.awaitProgress();
+                    consumer.awaitProgress();
+                };
+                var old = new TreeSet<>(List.of(1, 2, 3));
                 for (Path launcher : List.of(NodeProcess.launcher(), previous, NodeProcess.launcher())) {
                     for (var node : cluster.nodes()) {
-                        load.awaitProgress();
+                        progress.run();
                         restart(cluster, node, launcher);
+                        var _ = launcher.equals(previous) ? old.add(node.id()) : old.remove(node.id());
+                        verifyBlockers(cluster, old);
                         verifyMetadata(cluster);
                         changeMetadata(cluster);
                     }
                 }
-                load.awaitProgress();
+                finalizeUpgrade(cluster);
+                progress.run();
+                changeMetadata(cluster);
+                verifyRollbackIsRefused(cluster, cluster.node(1), previous);
+                progress.run();
                 load.verify();
+                classic.verify(PARTITIONS);
+                consumer.verify(PARTITIONS);
             }
             verifyMetadata(cluster);
             assertThat(cluster.view().quorum().voters()).hasSize(3);
@@ -82,12 +121,95 @@ class RollingUpgradeIT {
         }
     }
 
+    private record Result(int status, String output) {}
+
+    private static Result upgrade(ClusterProcesses cluster, String command) {
+        var text = new StringWriter();
+        var out = new PrintWriter(text, true);
+        int status = Tool.run(InputStream.nullInputStream(), out, out, "upgrade", command, "-b", cluster.bootstrap());
+        return new Result(status, text.toString());
+    }
+
+    /// The status names exactly these nodes, and while there is one, nothing is finalized.
+    private static void verifyBlockers(ClusterProcesses cluster, Set<Integer> expected) {
+        var status = new AtomicReference<>("");
+        Await.until(
+                "nodes " + expected + " to block",
+                SOON,
+                () -> {
+                    String text = upgrade(cluster, "status").output();
+                    status.set(text);
+                    return text.contains(MoldauVersion.FEATURE + ": " + PREVIOUS_LEVEL)
+                            && BLOCKS.matcher(text)
+                                    .results()
+                                    .map(row -> Integer.parseInt(row.group(1)))
+                                    .collect(Collectors.toSet())
+                                    .equals(expected);
+                },
+                status::get);
+        if (!expected.isEmpty()) {
+            Result refused = upgrade(cluster, "finalize");
+            assertThat(refused.status()).as(refused.output()).isEqualTo(1);
+        }
+    }
+
+    private void finalizeUpgrade(ClusterProcesses cluster) {
+        // Its registration has the new release, but nobody knows with which one it will come back.
+        stop(cluster, cluster.node(3));
+        verifyBlockers(cluster, Set.of(3));
+        start(cluster, cluster.node(3), NodeProcess.launcher());
+        verifyBlockers(cluster, Set.of());
+
+        Result finalized = upgrade(cluster, "finalize");
+        assertThat(finalized.status()).as(finalized.output()).isZero();
+        for (var node : cluster.nodes()) {
+            cluster.await(
+                    "the level at node " + node.id(),
+                    SOON,
+                    () -> AdminPages.get(node, "/metrics")
+                            .body()
+                            .lines()
+                            .anyMatch(line -> line.matches(
+                                    "moldau_version_finalized_level\\S* " + MoldauVersion.LATEST.level() + "(\\.0)?")));
+        }
+    }
+
+    private void verifyRollbackIsRefused(ClusterProcesses cluster, NodeHandle node, Path previous) throws IOException {
+        stop(cluster, node);
+        Map<Path, String> before = files(node.plan().data());
+        node.useLauncher(previous);
+        node.start();
+        cluster.await("the previous release to refuse", SOON, () -> !node.alive());
+        assertThat(node.exitStatus().orElseThrow()).isNotZero();
+        assertThat(files(node.plan().data())).isEqualTo(before);
+        start(cluster, node, NodeProcess.launcher());
+    }
+
+    /// The size and the time of the last change of each file.
+    private static Map<Path, String> files(Path directory) throws IOException {
+        var files = new TreeMap<Path, String>();
+        try (var walk = Files.walk(directory)) {
+            for (Path file : walk.filter(Files::isRegularFile).toList()) {
+                files.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
+            }
+        }
+        return files;
+    }
+
     private void restart(ClusterProcesses cluster, NodeHandle node, Path launcher) {
+        stop(cluster, node);
+        start(cluster, node, launcher);
+    }
+
+    private static void stop(ClusterProcesses cluster, NodeHandle node) {
         cluster.await(
                 "node " + node.id() + " to be safe to stop",
                 SOON,
                 () -> AdminPages.get(node, "/safe-to-stop").statusCode() == 200);
         node.stop();
+    }
+
+    private void start(ClusterProcesses cluster, NodeHandle node, Path launcher) {
         node.useLauncher(launcher);
         node.start();
         cluster.await("node " + node.id() + " to be ready", SOON, () -> AdminPages.isReady(node));

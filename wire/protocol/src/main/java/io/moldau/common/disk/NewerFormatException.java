@@ -21,6 +21,11 @@ public final class NewerFormatException extends IOException {
         this.latest = latest;
     }
 
+    /// The kind of version.
+    public String what() {
+        return what;
+    }
+
     /// The same finding, for a caller that knows which file the bytes came from.
     public NewerFormatException in(Object file) {
         return new NewerFormatException(file, what, found, latest);

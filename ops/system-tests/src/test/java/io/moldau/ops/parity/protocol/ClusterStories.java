@@ -83,7 +83,8 @@ final class ClusterStories {
                     .masking("leaderId", "leaderEpoch", "port")
                     .observe("wrong cluster");
             String registration = "{controllerId: 9, incarnationId: '$unknownId', " + listeners
-                    + ", features: [{name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 99}]}";
+                    + ", features: [{name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 99},"
+                    + " {name: 'moldau.version', minSupportedVersion: 0, maxSupportedVersion: 99}]}";
             round.observe(CONTROLLER_REGISTRATION, "new", registration);
             round.observe(UNREGISTER_CONTROLLER, "registered", "{controllerId: 9}");
             round.observe(CONTROLLER_REGISTRATION, "again", registration);

@@ -1,0 +1,160 @@
+package io.moldau.metadata.record;
+
+import static io.moldau.common.MoldauVersion.LEVEL_0;
+
+import io.moldau.common.MoldauVersion;
+import java.util.List;
+
+/// The level of `moldau.version` from which each protobuf message, field and enum value may be written or sent.
+///
+/// Rows of a released level never change. A new field of an existing message gets a second row for that message.
+///
+/// Level 0 includes optional fields that its first release ignores. They protect data, or tell peers what a release
+/// supports, and so cannot wait for a finalized level: the fields of `NoOpRecord`, `partition_memory_bytes`, the
+/// fields numbered from 40 in requests and responses, and `ControllerStatus`.
+final class FormatTable {
+
+    static final List<FormatLevels.Row> ROWS = List.of(
+            // metadata_records.proto
+            row(LEVEL_0, "Id", "high low"),
+            row(LEVEL_0, "MetadataBatch", "epoch controller_id created_ms records"),
+            row(
+                    LEVEL_0,
+                    "MetadataRecord",
+                    "min_reader_version cluster feature_level register_controller register_broker"
+                            + " unregister_broker broker_registration_change topic partition partition_change remove_topic"
+                            + " config producer_ids no_op begin_transaction end_transaction abort_transaction counters"
+                            + " unregister_controller access_control_entry remove_access_control_entry user_scram_credential"
+                            + " remove_user_scram_credential client_quota delegation_token remove_delegation_token"),
+            row(LEVEL_0, "ClusterRecord", "cluster_id incarnation"),
+            row(LEVEL_0, "FeatureLevelRecord", "name level"),
+            row(LEVEL_0, "FeatureRange", "name min_level max_level"),
+            row(LEVEL_0, "EndpointRecord", "listener security_protocol host port"),
+            row(LEVEL_0, "RegisterControllerRecord", "controller_id incarnation_id endpoints features"),
+            row(LEVEL_0, "UnregisterControllerRecord", "controller_id"),
+            row(
+                    LEVEL_0,
+                    "RegisterBrokerRecord",
+                    "broker_id incarnation_id broker_epoch endpoints features rack fenced in_controlled_shutdown"
+                            + " log_dirs cordoned_log_dirs full_log_dirs partition_memory_bytes"),
+            row(LEVEL_0, "UnregisterBrokerRecord", "broker_id broker_epoch"),
+            row(
+                    LEVEL_0,
+                    "BrokerRegistrationChangeRecord",
+                    "broker_id broker_epoch fenced in_controlled_shutdown replace_log_dirs log_dirs"
+                            + " replace_cordoned_log_dirs cordoned_log_dirs replace_full_log_dirs full_log_dirs"),
+            row(LEVEL_0, "TopicRecord", "name topic_id"),
+            row(LEVEL_0, "LeaderRecoveryState", "RECOVERED RECOVERING"),
+            row(
+                    LEVEL_0,
+                    "PartitionRecord",
+                    "partition_id topic_id replicas isr removing_replicas adding_replicas leader"
+                            + " leader_recovery_state leader_epoch partition_epoch directories eligible_leader_replicas"
+                            + " last_known_elr"),
+            row(LEVEL_0, "ReplicaList", "ids"),
+            row(LEVEL_0, "DirectoryList", "ids"),
+            row(
+                    LEVEL_0,
+                    "PartitionChangeRecord",
+                    "partition_id topic_id isr leader replicas removing_replicas adding_replicas"
+                            + " leader_recovery_state directories eligible_leader_replicas last_known_elr"),
+            row(LEVEL_0, "RemoveTopicRecord", "topic_id"),
+            row(LEVEL_0, "ConfigRecord", "resource_type resource_name name value"),
+            row(LEVEL_0, "ProducerIdsRecord", "broker_id broker_epoch next_producer_id"),
+            row(
+                    LEVEL_0,
+                    "AccessControlEntryRecord",
+                    "id resource_type resource_name pattern_type principal host operation permission_type"),
+            row(LEVEL_0, "RemoveAccessControlEntryRecord", "id"),
+            row(LEVEL_0, "UserScramCredentialRecord", "name mechanism salt stored_key server_key iterations"),
+            row(LEVEL_0, "RemoveUserScramCredentialRecord", "name mechanism"),
+            row(LEVEL_0, "ClientQuotaRecord", "entity key value"),
+            row(LEVEL_0, "ClientQuotaRecord.Entity", "type name"),
+            row(
+                    LEVEL_0,
+                    "DelegationTokenRecord",
+                    "token_id owner requester renewers issue_timestamp_ms max_timestamp_ms"
+                            + " expiration_timestamp_ms"),
+            row(LEVEL_0, "RemoveDelegationTokenRecord", "token_id"),
+            row(LEVEL_0, "NoOpRecord", "activations deleted_topics"),
+            row(LEVEL_0, "ActivationRecord", "id previous_offset"),
+            row(LEVEL_0, "PositionRecord", "incarnation activation_id term offset"),
+            row(LEVEL_0, "BeginTransactionRecord", "name"),
+            row(LEVEL_0, "EndTransactionRecord", ""),
+            row(LEVEL_0, "AbortTransactionRecord", "reason"),
+            row(LEVEL_0, "CountersRecord", "last_broker_epoch"),
+            // quorum.proto
+            row(
+                    LEVEL_0,
+                    "FetchMetadataRequest",
+                    "cluster_id incarnation broker_id broker_epoch next_index last_term max_bytes max_wait_ms"
+                            + " directory_id seen"),
+            row(
+                    LEVEL_0,
+                    "FetchMetadataResponse",
+                    "error_code error_message leader_id leader_epoch voters applied_index next_index entries"
+                            + " snapshot controllers"),
+            row(LEVEL_0, "ControllerAddress", "controller_id host port"),
+            row(LEVEL_0, "ClusterIdentityRequest", "node_id"),
+            row(LEVEL_0, "ClusterIdentityResponse", "error_code error_message cluster_id controller_id"),
+            row(LEVEL_0, "MetadataEntry", "index term batch"),
+            row(LEVEL_0, "SnapshotId", "index term size"),
+            row(LEVEL_0, "FetchSnapshotRequest", "cluster_id snapshot position max_bytes"),
+            row(LEVEL_0, "FetchSnapshotResponse", "error_code error_message position size data"),
+            row(
+                    LEVEL_0,
+                    "RegisterBrokerRequest",
+                    "cluster_id broker_id incarnation_id endpoints features rack log_dirs previous_broker_epoch"
+                            + " cordoned_log_dirs previous_run missing_replicas missing_replicas_truncated was_registered"
+                            + " abandoned_leader_epoch partition_memory_bytes seen"),
+            row(LEVEL_0, "RunEvidence", "broker_epoch same_boot same_files write_count"),
+            row(LEVEL_0, "ReplicaId", "topic_id partition_id"),
+            row(LEVEL_0, "ReplicaPosition", "topic_id partition_id leader_epoch last_epoch end_offset high_watermark"),
+            row(LEVEL_0, "RegisterBrokerResponse", "error_code error_message broker_epoch registration_index"),
+            row(
+                    LEVEL_0,
+                    "BrokerHeartbeatRequest",
+                    "broker_id broker_epoch current_metadata_index want_fence want_shut_down offline_log_dirs"
+                            + " cordoned_log_dirs full_log_dirs reports_positions positions write_count challenge seen"),
+            row(
+                    LEVEL_0,
+                    "BrokerHeartbeatResponse",
+                    "error_code error_message is_caught_up is_fenced should_shut_down challenge"),
+            row(LEVEL_0, "AlterPartitionRequest", "broker_id broker_epoch topics seen"),
+            row(LEVEL_0, "AlterPartitionRequest.TopicIsr", "topic_id partitions"),
+            row(
+                    LEVEL_0,
+                    "AlterPartitionRequest.PartitionIsr",
+                    "partition_id leader_epoch partition_epoch new_isr leader_recovery_state"),
+            row(LEVEL_0, "AlterPartitionRequest.IsrMember", "broker_id broker_epoch"),
+            row(LEVEL_0, "AlterPartitionResponse", "error_code error_message topics"),
+            row(LEVEL_0, "AlterPartitionResponse.TopicState", "topic_id partitions"),
+            row(
+                    LEVEL_0,
+                    "AlterPartitionResponse.PartitionState",
+                    "partition_id error_code leader leader_epoch isr partition_epoch leader_recovery_state"),
+            row(LEVEL_0, "AllocateProducerIdsRequest", "broker_id broker_epoch seen"),
+            row(LEVEL_0, "AllocateProducerIdsResponse", "error_code error_message first_producer_id count"),
+            row(
+                    LEVEL_0,
+                    "ForwardRequest",
+                    "principal client_address timeout_ms api_key api_version body client_id seen"),
+            row(LEVEL_0, "ForwardResponse", "error_code error_message body"),
+            row(LEVEL_0, "SnapshotHeader", "index term timestamp_ms"),
+            row(LEVEL_0, "SnapshotFooter", "record_count"),
+            // controller_status.proto
+            row(
+                    LEVEL_0,
+                    "ControllerStatus",
+                    "controller key cluster_id incarnation fixed_voters has_log current_term last_term last_index"
+                            + " committed_term committed_index evidence listening may_found founding_ordered others"
+                            + " started_ms started_nanos searching to_own_address highest_level"));
+
+    private FormatTable() {}
+
+    /// @param type a message or an enum
+    /// @param members its fields or values, separated by spaces
+    private static FormatLevels.Row row(MoldauVersion level, String type, String members) {
+        return new FormatLevels.Row(level, type, members);
+    }
+}
