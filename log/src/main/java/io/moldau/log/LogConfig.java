@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param gzipLevel `compression.gzip.level`
 /// @param lz4Level `compression.lz4.level`
 /// @param zstdLevel `compression.zstd.level`
-/// @param preallocate `preallocate`: a new segment file gets its full size at once
+/// @param preallocate `preallocate`: has no effect
 /// @param timestampType `message.timestamp.type`
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`: records may be this much older than the clock
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`: records may be this much ahead of the clock
