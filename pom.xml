@@ -31,12 +31,12 @@
     <!-- Flags every JVM of ours runs with; the launcher passes the same ones. -->
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
-    <!-- Test classes that run side by side, each in a JVM of its own. -->
-    <moldau.test.forks>2</moldau.test.forks>
+    <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
+    <moldau.test.forks>3</moldau.test.forks>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
-    <!-- JVMs of tests live too briefly for the optimising compiler to pay for itself. Long forms measure, and have it. -->
-    <moldau.test.jit>-XX:TieredStopAtLevel=1</moldau.test.jit>
+    <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->
+    <moldau.test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</moldau.test.jit>
     <errorprone.java.flags/>
     <!-- Checks that only warn take much of the compiler's time; -Dmoldau.warnings=true runs them. -->
     <moldau.warnings>false</moldau.warnings>
@@ -222,17 +222,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[${moldau.jdk},)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -285,6 +274,7 @@
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
       <properties>
         <moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit>
+        <moldau.test.forks>2</moldau.test.forks>
         <moldau.test.timeout>3h</moldau.test.timeout>
         <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -307,6 +297,8 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -322,6 +314,19 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[${moldau.jdk},)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- The formatter parses with the running JDK's own parser, so it needs the project's language level. -->

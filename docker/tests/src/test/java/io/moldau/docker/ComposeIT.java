@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.moldau.testing.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,13 +47,13 @@ class ComposeIT {
         Programs.require(COMPOSE, "version");
         Programs.require("prometheus", "--version");
         makePrometheusImage();
-        List<Integer> ports = List.of(NodeContainer.freePort(), NodeContainer.freePort(), NodeContainer.freePort());
-        int prometheus = NodeContainer.freePort();
+        List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
+        int prometheus = FreePorts.next();
         var environment = new HashMap<String, String>();
         environment.put(
                 "COMPOSE_PROJECT_NAME", "moldau-test-" + ProcessHandle.current().pid());
         environment.put("PROMETHEUS_IMAGE", PROMETHEUS);
-        environment.put("ADMIN_PORT", Integer.toString(NodeContainer.freePort()));
+        environment.put("ADMIN_PORT", Integer.toString(FreePorts.next()));
         environment.put("PROMETHEUS_PORT", Integer.toString(prometheus));
         for (int i = 0; i < ports.size(); i++) {
             environment.put("BROKER" + (i + 1) + "_PORT", ports.get(i).toString());
@@ -97,8 +98,8 @@ class ComposeIT {
     @Test
     void theSmallFileRunsOneNode() throws Exception {
         Programs.require(COMPOSE, "version");
-        int port = NodeContainer.freePort();
-        int admin = NodeContainer.freePort();
+        int port = FreePorts.next();
+        int admin = FreePorts.next();
         var environment = Map.of(
                 "COMPOSE_PROJECT_NAME",
                         "moldau-small-" + ProcessHandle.current().pid(),

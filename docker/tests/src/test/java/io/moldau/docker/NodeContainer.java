@@ -2,14 +2,11 @@ package io.moldau.docker;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import io.moldau.testing.FreePorts;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -26,12 +23,9 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
     static final String IMAGE = "moldau:dev";
 
     private static final long MEBIBYTE = 1 << 20;
-    private static final int FIRST_PORT =
-            24_000 + (int) (ProcessHandle.current().pid() % 5_000);
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(FIRST_PORT);
 
     private final int id;
-    private final int port = freePort();
+    private final int port = FreePorts.next();
     private @Nullable Network peers;
 
     NodeContainer(int id) {
@@ -146,20 +140,5 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                     + result.getStdout() + result.getStderr() + "\n" + getLogs());
         }
         return result.getStdout();
-    }
-
-    /// Below the range that the kernel gives to outgoing connections, so that it stays free.
-    static int freePort() {
-        for (int tries = 0; tries < 1000; tries++) {
-            int candidate = NEXT_PORT.getAndIncrement();
-            try (var _ = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
-                return candidate;
-            } catch (BindException e) {
-                // Somebody has that one.
-            } catch (IOException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-        throw new IllegalStateException("No free port from " + FIRST_PORT + " on");
     }
 }

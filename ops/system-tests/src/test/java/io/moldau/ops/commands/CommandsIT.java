@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every command through the launcher, against one node.
+/// Every command against one node. The short form launches only some, the long form all.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandsIT {
 
@@ -41,7 +41,10 @@ class CommandsIT {
     }
 
     private String asked(String line, String input) throws Exception {
-        Launch result = launch(input, (line + " --bootstrap-server " + node.bootstrap()).split(" ", -1));
+        String[] words = (line + " --bootstrap-server " + node.bootstrap()).split(" ", -1);
+        // These need libraries that the others do not, so they show that the distribution is complete.
+        boolean launched = line.startsWith("produce") || line.startsWith("doctor");
+        Launch result = launched ? launch(input, words) : Launch.cheaply(folder, input, words);
         assertThat(result.status())
                 .as(line + ": " + result.out() + result.error())
                 .isZero();

@@ -75,6 +75,6 @@ class ExplainIT {
     }
 
     private Launch ask(ClusterProcesses cluster, String line, String input) throws Exception {
-        return Launch.of(folder, input, (line + " --bootstrap-server " + cluster.bootstrap()).split(" ", -1));
+        return Launch.cheaply(folder, input, (line + " --bootstrap-server " + cluster.bootstrap()).split(" ", -1));
     }
 }

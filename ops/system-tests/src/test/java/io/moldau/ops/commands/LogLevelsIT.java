@@ -30,7 +30,7 @@ class LogLevelsIT {
     }
 
     private Launch moldau(String line) throws Exception {
-        return Launch.of(folder, "", (line + " -b " + node.bootstrap()).split(" ", -1));
+        return Launch.cheaply(folder, "", (line + " -b " + node.bootstrap()).split(" ", -1));
     }
 
     private Tool configs(String... words) {

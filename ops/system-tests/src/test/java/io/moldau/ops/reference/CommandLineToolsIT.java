@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What people type at Apache Kafka's own tools works here, and prints what they expect.
+/// What people type at Apache Kafka's own tools works here, and prints what they expect. The
+/// short form leaves out the tools that the parity gate runs anyway.
 @ExtendWith(SharedNode.class)
 class CommandLineToolsIT {
 
@@ -31,6 +33,7 @@ class CommandLineToolsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void topicsAndTheirSettings() throws Exception {
         var topic = RUN + "topic";
         assertThat(tool("TopicCommand")
@@ -64,6 +67,7 @@ class CommandLineToolsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void theBrokerAndItsSettings() throws Exception {
         assertThat(tool("BrokerApiVersionsCommand").succeeds())
                 .contains("Produce(0): 0 to", "Fetch(1): 4 to", "ApiVersions(18): 0 to");
@@ -96,6 +100,7 @@ class CommandLineToolsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void quotas() throws Exception {
         String client = RUN + "client";
         tool("ConfigCommand")
@@ -117,6 +122,7 @@ class CommandLineToolsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void recordsGroupsAndOffsets(@TempDir Path folder) throws Exception {
         var topic = RUN + "records";
         var group = RUN + "group";

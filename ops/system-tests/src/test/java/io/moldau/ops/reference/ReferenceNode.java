@@ -84,10 +84,10 @@ public final class ReferenceNode implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
-                jit(),
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                 "-cp",
                 Tool.classPath()));
+        command.addAll(jit());
         command.addAll(List.of(words));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -95,9 +95,10 @@ public final class ReferenceNode implements AutoCloseable {
                 .start();
     }
 
-    /// The option that gives a node of the reference the compilers that ours have in this build.
-    public static String jit() {
-        return System.getProperty("moldau.test.jit", "-XX:TieredStopAtLevel=4");
+    /// The options that give a node of the reference the compilers that ours have in this build.
+    public static List<String> jit() {
+        return List.of(
+                System.getProperty("moldau.test.jit", "-XX:TieredStopAtLevel=4").split(" "));
     }
 
     public String bootstrap() {

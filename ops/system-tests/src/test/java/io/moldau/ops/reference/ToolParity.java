@@ -112,6 +112,8 @@ public final class ToolParity {
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
                         "-Duser.timezone=UTC",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                         "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients=off",

@@ -64,12 +64,13 @@ public enum Subject {
 
         @Override
         List<String> command(NodePlan plan) {
-            return List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            var command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+            command.addAll(ReferenceNode.jit());
+            command.addAll(List.of(
                     "-Xms" + plan.heap(),
                     "-Xmx" + plan.heap(),
                     "-XX:+UseSerialGC",
-                    ReferenceNode.jit(),
                     "-XX:-UsePerfData",
                     "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                     "-Dorg.slf4j.simpleLogger.showDateTime=true",
@@ -77,7 +78,8 @@ public enum Subject {
                     "-cp",
                     Tool.classPath(),
                     "kafka.Kafka",
-                    propertiesFile(plan).toString());
+                    propertiesFile(plan).toString()));
+            return command;
         }
 
         @Override
