@@ -258,7 +258,7 @@ public final class Cleaning {
 
     private void discard(LogSegment cleaned) {
         try {
-            cleaned.deleteFiles();
+            cleaned.discardCleaned();
         } catch (IOException e) {
             // The next start deletes it, if the directory is there at all.
             LOG.info("Files of an unfinished compaction stay for now file={} reason={}", cleaned.path(), e.toString());

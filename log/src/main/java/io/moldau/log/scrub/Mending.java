@@ -80,7 +80,7 @@ public final class Mending {
             return outcome;
         } finally {
             if (!used) {
-                mended.deleteFiles();
+                mended.discardCleaned();
             }
         }
     }

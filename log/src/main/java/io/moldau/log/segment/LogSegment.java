@@ -203,6 +203,18 @@ public final class LogSegment {
         release();
     }
 
+    /// Gives up a segment from [#createCleaned] whose replacement of others has failed or was not tried. Once its
+    /// files have been renamed they stay: the segments it was made from may be gone, and the next start finishes
+    /// the replacement.
+    public void discardCleaned() throws IOException {
+        if (suffix.equals(SegmentFiles.CLEANED)) {
+            deleteFiles();
+        } else if (suffix.equals(SegmentFiles.SWAP)) {
+            release();
+        }
+        // Without a suffix it is part of the log, which holds its reference.
+    }
+
     /// The directory was renamed.
     public void movedTo(Path newDirectory) {
         directory = newDirectory;

@@ -110,6 +110,27 @@ class LogCleanerTest {
         assertThat(log().logStartOffset()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aFailedFsyncDuringCompactionLosesNoRecord(int failing) {
+        write("a", "1");
+        write("b", "2");
+        write("a", "3");
+        log().roll();
+        log().setHighWatermark(log().logEndOffset());
+        log().flush();
+
+        storage.failForces(failing);
+        var _ = fixture.dirs().cleaner().cleanNext(CLEANER, CleaningPace.UNBOUNDED);
+        // The cleaner goes on looking at the logs of the node.
+        var _ = fixture.dirs().cleaner().cleanNext(CLEANER, CleaningPace.UNBOUNDED);
+        storage.failForces(0);
+        storage.killProcess();
+        fixture.reopen();
+
+        assertThat(contents()).endsWith("1:b=2", "2:a=3");
+    }
+
     /// Else the next start would take what compaction took for something that was lost.
     @ParameterizedTest
     @ValueSource(strings = {"stop", "kill", "power cut"})
