@@ -41,7 +41,7 @@ record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMet
     @Override
     public void directoryOffline(Path directory) {
         SimulatedNode.Process process = node.process();
-        if (process == null || !process.hadFailingDisk()) {
+        if (process == null || !process.mayLoseDirectory()) {
             cluster.fail(node + " takes " + directory + " offline, though its disk has not failed", null);
         }
         cluster.log().note(node, "directory offline", directory);

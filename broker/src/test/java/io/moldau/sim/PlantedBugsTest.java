@@ -44,17 +44,25 @@ class PlantedBugsTest {
         var loader = new PlantedClassLoader(bug);
         LongFunction<@Nullable String> run = run(loader);
         long quick = QUICK.getOrDefault(bug, 0L);
-        String found = run.apply(quick);
-        long seed = Long.getLong("moldau.seed", Scenario.Family.of(quick).firstSeed());
-        for (long end = seed + MOST_SEEDS; found == null && seed < end; seed++) {
-            if (seed != quick && canShow(bug, new SimulatedCluster(seed, scratch, null).scenario())) {
+        long seed = quick;
+        String found = run.apply(seed);
+        long next = Long.getLong("moldau.seed", Scenario.Family.of(quick).firstSeed());
+        for (long end = next + MOST_SEEDS; found == null && next < end; next++) {
+            // Otherwise a search could not succeed, and would take long.
+            assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
+            if (next != quick && canShow(bug, new SimulatedCluster(next, scratch, null).scenario())) {
+                seed = next;
                 found = run.apply(seed);
             }
-            // A search could not succeed, and would take long.
-            assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
         }
+
         assertThat(loader.notPlanted()).as("calls that were to be replaced").isEmpty();
         assertThat(found).as("%s was not found with %d seeds", bug, MOST_SEEDS).isNotNull();
+        if (seed != quick || Boolean.getBoolean("moldau.long")) {
+            assertThat(new PlantedRun(scratch).apply(seed))
+                    .as("the same seed without the bug")
+                    .isNull();
+        }
         System.out.println(bug + " found by " + found.lines().findFirst().orElseThrow());
     }
 

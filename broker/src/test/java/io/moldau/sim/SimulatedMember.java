@@ -185,7 +185,10 @@ final class SimulatedMember extends SimulatedClient {
                         return;
                     }
                     memberId = response.memberId();
-                    checker.joined(group, identity(), response.generationId(), generationThen);
+                    // A deposed coordinator can still form a generation in memory, though never give out its
+                    // assignment.
+                    boolean current = cluster().checks().leads(coordinator, OffsetsTopic.NAME, group);
+                    checker.joined(group, identity(), response.generationId(), current ? generationThen : -1);
                     sync(coordinator, response);
                 });
     }

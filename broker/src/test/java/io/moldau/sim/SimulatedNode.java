@@ -34,6 +34,7 @@ import io.moldau.metadata.controller.TopicConfigDescriber;
 import io.moldau.metadata.quorum.SimulatedQuorum;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.ByteBufferReadable;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -42,6 +43,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +67,6 @@ final class SimulatedNode extends Machine {
     private final SplittableRandom random;
     private final SimulatedStorage disk;
     private final int brokerId;
-    private final NodeConfig config;
-    private final SimulatedSettings settings;
     private String host;
     private @Nullable Process process;
 
@@ -84,8 +84,6 @@ final class SimulatedNode extends Machine {
         this.scenario = cluster.scenario();
         this.random = cluster.scheduler().split();
         this.disk = new SimulatedStorage(this, random.split());
-        this.config = SimulatedSettings.config(brokerId, scenario);
-        this.settings = new SimulatedSettings(config, scenario, random.split());
     }
 
     /// Null while no process runs.
@@ -121,16 +119,20 @@ final class SimulatedNode extends Machine {
     }
 
     /// Stored in the directory, so a copy has the same id and a wiped disk gets a new one.
-    private Map<Path, Uuid> directoryIds() throws IOException {
+    private Map<Path, Uuid> directoryIds(NodeConfig config) throws IOException {
         Map<Path, Uuid> ids = new LinkedHashMap<>();
         for (Path directory : config.logDirs()) {
-            Path file = directory.resolve("directory-id");
+            Path file = directory.resolve("meta.properties");
             if (!disk.exists(file)) {
                 disk.createDirectories(directory);
                 disk.syncDirectory(directory.getRoot());
-                disk.replace(file, Uuid.random(random).toString().getBytes(StandardCharsets.UTF_8), true);
+                String fields = "cluster.id=%s\ndirectory.id=%s\nnode.id=%d\nversion=1\n"
+                        .formatted(CLUSTER, Uuid.random(random), brokerId);
+                disk.replace(file, fields.getBytes(StandardCharsets.UTF_8), true);
             }
-            ids.put(directory, Uuid.fromString(new String(disk.readAll(file), StandardCharsets.UTF_8)));
+            var stored = new Properties();
+            stored.load(new ByteArrayInputStream(disk.readAll(file)));
+            ids.put(directory, Uuid.fromString(stored.getProperty("directory.id")));
         }
         return ids;
     }
@@ -212,6 +214,8 @@ final class SimulatedNode extends Machine {
     /// One run of the node.
     final class Process implements SimulatedNetwork.Server {
 
+        private final NodeConfig config = SimulatedSettings.config(brokerId, host, scenario);
+        private final SimulatedSettings settings = new SimulatedSettings(config, scenario, random.split());
         private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
         private final @Nullable MetadataFetchService fetches;
@@ -279,9 +283,9 @@ final class SimulatedNode extends Machine {
             return diskFilled;
         }
 
-        /// Whether [#failDisk] was called: then a directory may be offline until the next start.
-        boolean hadFailingDisk() {
-            return diskFailed;
+        /// After [#failDisk], or if a full disk has no space for the record of a clean stop.
+        boolean mayLoseDirectory() {
+            return diskFailed || (diskFilled && stopping);
         }
 
         private SimulatedExecutor thread(String name) {
@@ -324,7 +328,7 @@ final class SimulatedNode extends Machine {
             Platform platform = platform(seen);
             var node = new NodeAssembly(
                     config, settings, new ConfigResolver(config), platform, seen, LogLevels.FIXED, closings);
-            var directories = new NodeDirectories(CLUSTER, directoryIds(), Map.of(), cluster.scratch(id()));
+            var directories = new NodeDirectories(CLUSTER, directoryIds(config), Map.of(), cluster.scratch(id()));
             var assembly = new BrokerAssembly(
                     node,
                     directories,

@@ -30,11 +30,11 @@ final class SimulatedSettings extends BrokerSettings {
     }
 
     /// Always those of a broker: controllers are made without a listener.
-    static NodeConfig config(int nodeId, Scenario scenario) {
+    static NodeConfig config(int nodeId, String host, Scenario scenario) {
         return NodeConfig.fromProperties(Map.ofEntries(
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
-                set("listeners", SimulatedNode.LISTENER + "://node-" + nodeId + ":" + SimulatedNode.PORT),
+                set("listeners", SimulatedNode.LISTENER + "://" + host + ":" + SimulatedNode.PORT),
                 set("controller.listener.names", "CONTROLLER"),
                 set("controller.quorum.bootstrap.servers", "node-0:9093"),
                 set("moldau.allow.anonymous.listeners", SimulatedNode.LISTENER),
