@@ -17,7 +17,7 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
-            Map.entry(PlantedBug.IGNORE_LEADER_EPOCH, 1L),
+            Map.entry(PlantedBug.NO_FSYNC, 17L),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
             Map.entry(PlantedBug.ACK_WITH_STALE_ISR, Ambush.LATE_SHRINK),
@@ -26,11 +26,12 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
             Map.entry(PlantedBug.LATE_END_TXN, 24L),
-            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 34L),
+            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 18L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
+            Map.entry(PlantedBug.SHARE_STATE_NOT_WRITTEN, 1L),
             Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 12L),
-            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 25L),
+            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 34L),
             Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));
