@@ -2,6 +2,7 @@ package io.moldau.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.testing.Await;
 import java.nio.file.Path;
@@ -74,6 +75,8 @@ class ClusterTest {
                     assertThat(described.controller().get().id()).isBetween(1, 3);
                     assertThat(described.clusterId().get())
                             .isEqualTo(cluster.node(1).clusterId());
+                    assertThat(cluster.node(id).metadata().image().features().moldauVersion())
+                            .isEqualTo(MoldauVersion.LATEST);
                     String topic = "made-at-" + id;
                     admin.createTopics(List.of(new NewTopic(topic, 6, (short) 3)))
                             .all()

@@ -59,9 +59,19 @@ record UpgradeReport(Versions.Survey survey, int targetLevel, Optional<String> r
             }
         }
         Set<Integer> tooOld = blockers.stream().map(UpgradeBlocker::nodeId).collect(Collectors.toSet());
-        named.stream().filter(blocker -> !tooOld.contains(blocker.nodeId())).forEach(blockers::add);
+        named.stream()
+                .filter(blocker -> !tooOld.contains(blocker.nodeId()))
+                .map(UpgradeReport::withRemedy)
+                .forEach(blockers::add);
         blockers.sort(Comparator.comparingInt(UpgradeBlocker::nodeId));
         return blockers;
+    }
+
+    /// A controller of level 0 gives none.
+    private static UpgradeBlocker withRemedy(UpgradeBlocker blocker) {
+        return blocker.remedy().isEmpty() && blocker.reason().startsWith("runs a release")
+                ? new UpgradeBlocker(blocker.controller(), blocker.nodeId(), blocker.reason(), UPGRADE)
+                : blocker;
     }
 
     private boolean controllerNamesAll() {
@@ -128,11 +138,15 @@ record UpgradeReport(Versions.Survey survey, int targetLevel, Optional<String> r
         var table = new TextTable("NODE", "ROLES", "LEVELS", "STATE");
         for (Versions.Node node : nodes()) {
             VersionRange supported = node.supported();
-            String levels = supported == null ? "-" : supported.min() + " to " + supported.max();
+            String levels = supported == null ? "-" : levels(supported);
             table.row(node.id(), String.join(", ", roles(node)), levels, state(node));
         }
         return "Finalized level of " + MoldauVersion.FEATURE + ": " + survey.finalizedLevel() + "\n\n"
                 + table.toString().stripTrailing() + "\n\n" + verdict();
+    }
+
+    private static String levels(VersionRange range) {
+        return range.min() == range.max() ? Short.toString(range.min()) : range.min() + " to " + range.max();
     }
 
     private String verdict() {
