@@ -16,7 +16,7 @@ record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMet
     @Override
     public void cleaningFailed(TopicPartition partition) {
         SimulatedNode.Process process = node.process();
-        if (process == null || !process.hadFullDisk()) {
+        if (process == null || !process.hadDiskFault()) {
             cluster.fail(node + " cannot compact " + partition, null);
         }
     }

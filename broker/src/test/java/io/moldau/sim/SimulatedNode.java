@@ -279,8 +279,8 @@ final class SimulatedNode extends Machine {
             disk.capacity(disk.totalBytes(DISK) - disk.usableBytes(DISK) + freeBytes);
         }
 
-        boolean hadFullDisk() {
-            return diskFilled;
+        boolean hadDiskFault() {
+            return diskFilled || diskFailed;
         }
 
         /// After [#failDisk], or if a full disk has no space for the record of a clean stop.

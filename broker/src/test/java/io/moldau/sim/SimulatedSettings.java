@@ -64,7 +64,7 @@ final class SimulatedSettings extends BrokerSettings {
                 set(MoldauKeys.TAIL_CACHE_BYTES.name(), 1 << 20),
                 set(MoldauKeys.TAIL_CACHE_PARTITION_BYTES.name(), 1 << 16),
                 set(MoldauKeys.SCRUB_INTERVAL_MS.name(), 10_000),
-                set(MoldauKeys.STORAGE_RESERVE_BYTES.name(), 0)));
+                set(MoldauKeys.STORAGE_RESERVE_BYTES.name(), 2 * FULL_BYTES)));
     }
 
     private static Map.Entry<String, String> set(String key, Object value) {
