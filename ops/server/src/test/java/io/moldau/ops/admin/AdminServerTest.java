@@ -14,6 +14,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.metrics.NodeMetrics;
 import io.moldau.ops.state.BrokerCalls;
+import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -215,6 +216,9 @@ class AdminServerTest {
                                 "controller.quorum.voters",
                                 "1@127.0.0.1:" + port));
                 var client = HttpClient.newHttpClient()) {
+            // A controller has started before its quorum has a leader.
+            Await.until(
+                    "the controller is ready", () -> get(client, node, "/ready").statusCode() == 200);
             for (String path : List.of(
                     "/",
                     "/ready",
