@@ -1,5 +1,7 @@
 package io.moldau.metadata;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -8,6 +10,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.moldau.common.disk.FileFormat;
+import io.moldau.common.disk.NewerFormatException;
 
 /// What may depend on what inside this module.
 @AnalyzeClasses(packages = "io.moldau.metadata", importOptions = DoNotIncludeTests.class)
@@ -34,33 +38,34 @@ class MetadataRulesTest {
             .that()
             .resideInAnyPackage(PURE)
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.moldau.metadata.image",
-                    "io.moldau.metadata.image.snapshot",
-                    "io.moldau.metadata.partition",
-                    "io.moldau.metadata.controller..",
-                    "io.moldau.metadata.quota",
-                    "io.moldau.metadata.security",
-                    "io.moldau.metadata.record",
-                    "io.moldau.metadata.message",
-                    "io.moldau.common",
-                    "io.moldau.common.acl",
-                    "io.moldau.wire.message",
-                    "io.moldau.wire.protocol",
-                    "com.google.protobuf",
-                    "org.pcollections",
-                    "org.jspecify..",
-                    "java.io",
-                    "java.lang",
-                    "java.lang.invoke",
-                    "java.lang.runtime",
-                    "java.util",
-                    "java.util.function",
-                    "java.util.random",
-                    "java.util.regex",
-                    "java.util.stream",
-                    "java.util.zip")
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            "io.moldau.metadata.image",
+                            "io.moldau.metadata.image.snapshot",
+                            "io.moldau.metadata.partition",
+                            "io.moldau.metadata.controller..",
+                            "io.moldau.metadata.quota",
+                            "io.moldau.metadata.security",
+                            "io.moldau.metadata.record",
+                            "io.moldau.metadata.message",
+                            "io.moldau.common",
+                            "io.moldau.common.acl",
+                            "io.moldau.wire.message",
+                            "io.moldau.wire.protocol",
+                            "com.google.protobuf",
+                            "org.pcollections",
+                            "org.jspecify..",
+                            "java.io",
+                            "java.lang",
+                            "java.lang.invoke",
+                            "java.lang.runtime",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.random",
+                            "java.util.regex",
+                            "java.util.stream",
+                            "java.util.zip")
+                    // A table and an exception, in a package whose other classes touch the disk.
+                    .or(belongToAnyOf(FileFormat.class, NewerFormatException.class)))
             .because("controllers, brokers and recovery must come to the same result from the same records");
 
     @ArchTest

@@ -157,6 +157,9 @@ record UpgradeReport(Versions.Survey survey, int targetLevel, Optional<String> r
             return "All nodes support level " + targetLevel
                     + ". 'moldau upgrade finalize' raises the level; after that there is no rollback.";
         }
+        if (blockers().isEmpty()) {
+            return "No node is known to block level " + targetLevel + ". " + refusal.orElse("");
+        }
         var lines = new ArrayList<>(List.of("Level " + targetLevel + " cannot be finalized yet."));
         blockers().forEach(blocker -> lines.add("  " + blocker));
         if (!controllerNamesAll()) {

@@ -88,4 +88,13 @@ class UpgradeCommandTest {
         assertThat(typed.run("upgrade finalize")).isEqualTo(1);
         assertThat(finalized).isZero();
     }
+
+    @Test
+    void withoutTheControllersCheckNothingIsClaimed() {
+        refusal = Optional.of("It takes ALTER on the cluster.");
+        assertThat(typed.run("upgrade status")).isZero();
+        assertThat(typed.out())
+                .contains("No node is known to block", "It takes ALTER")
+                .doesNotContain("All nodes support");
+    }
 }
