@@ -321,7 +321,8 @@ final class NettyPeerClient implements PeerClient {
         }
     }
 
-    /// Once for each connection: the other node may have been restarted with another release since the last one.
+    /// Once for each connection: the other node may have been restarted with another release since the last
+    /// one.
     private void negotiate(Link on) {
         on.negotiating = true;
         var _ = askAhead(on, PeerVersions.REQUEST_VERSION, PeerVersions.request(), ApiVersionsResponseData.class)
@@ -580,7 +581,8 @@ final class NettyPeerClient implements PeerClient {
             this.version = version;
         }
 
-        /// The sender has encoded the request before the connection existed, and may have reused its objects since.
+        /// The sender has encoded the request before the connection existed, and may have reused its objects
+        /// since.
         @Override
         void adapt(PeerVersions versions) {
             short agreed = versions.choose(api, version);

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 /// The requests of nodes that a controller's listener serves itself. All others are a
 /// [io.moldau.metadata.controller.NodeCall], and share the range of keys from 20000 on.
 ///
-/// They come with a Kafka request header of version 2 and a response header of version 1, and no ApiVersions response
-/// names them. Their bodies are protobuf; a response begins with an error code of two bytes, and where that is not 0
-/// the rest is a message for people.
+/// They come with a Kafka request header of version 2 and a response header of version 1, and no ApiVersions
+/// response names them. Their bodies are protobuf; a response begins with an error code of two bytes, and where
+/// that is not 0 the rest is a message for people.
 public enum NodeApi {
     FORWARD(20_006),
     CLUSTER_IDENTITY(20_008),

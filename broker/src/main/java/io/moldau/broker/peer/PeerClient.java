@@ -19,13 +19,14 @@ import java.util.concurrent.CompletableFuture;
 ///  * for [#call] also whatever error the other node answered.
 public interface PeerClient extends AutoCloseable {
 
-    /// Sends a request of the Kafka protocol in this version, or in the highest one below it that the other node serves
-    /// and that can express the request. The caller closes the response: record bytes inside it are slices of the
-    /// received frame.
+    /// Sends a request of the Kafka protocol in this version, or in the highest one below it that the other
+    /// node serves and that can express the request. The caller closes the response: record bytes inside it are
+    /// slices of the received frame.
     CompletableFuture<PeerResponse> send(short apiVersion, Message request, long timeoutMs);
 
-    /// Sends one of the nodes' own requests: bytes under a key from 20000 on. The body is sent as it is between its
-    /// position and limit and must not change until the answer is there. The answer is the caller's to keep.
+    /// Sends one of the nodes' own requests: bytes under a key from 20000 on. The body is sent as it is between
+    /// its position and limit and must not change until the answer is there. The answer is the caller's to
+    /// keep.
     CompletableFuture<ByteBuffer> call(short apiKey, ByteBuffer body, long timeoutMs);
 
     /// The same for a request that only releases from this level on understand.

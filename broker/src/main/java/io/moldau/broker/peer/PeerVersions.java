@@ -1,8 +1,8 @@
 package io.moldau.broker.peer;
 
 import io.moldau.common.ApiException;
-/// What another node serves on one connection, from its ApiVersions response. A node closes the connection at a key
-/// or version that it does not know, and with it fails all other requests there, so these are never sent.
+/// What another node serves on one connection, from its ApiVersions response. A node closes the connection at a
+/// key or version that it does not know, and with it fails all other requests there, so these are never sent.
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.VersionRange;

@@ -205,8 +205,8 @@ final class QuorumRequests {
                 refused);
     }
 
-    /// A voter that is too old would halt at the log, and count against the majority. One that does not respond is left
-    /// to the quorum, which refuses it.
+    /// A voter that is too old would halt at the log, and count against the majority. One that does not respond
+    /// is left to the quorum, which refuses it.
     private CompletableFuture<Void> requireLevel(Voter voter) {
         short level = quorum.applied().image().features().level(MoldauVersion.FEATURE);
         if (level == 0 || voter.host().isEmpty()) {

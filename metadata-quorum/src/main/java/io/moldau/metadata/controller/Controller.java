@@ -3,13 +3,14 @@ package io.moldau.metadata.controller;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.Endpoint;
 import io.moldau.metadata.controller.op.AlterPartition;
-/// The active controller, which does what [ControllerOperations] lists. Responses come when what they say is committed.
+/// The active controller, which does what [ControllerOperations] lists. Responses come when what they say is
+/// committed.
 ///
 /// Callable from any thread; requests must not be changed afterwards. A future completes on the controller's
-/// thread, so do not block in it. It fails with [io.moldau.common.ApiException]: NOT_CONTROLLER when this node is
-/// not active or stops being it before the outcome is known, REQUEST_TIMED_OUT when the deadline passed or the
-/// queue is full, UNKNOWN_SERVER_ERROR for a fault. Errors of single topics, partitions or resources are inside the
-/// answer.
+/// thread, so do not block in it. It fails with [io.moldau.common.ApiException]: NOT_CONTROLLER when this node
+/// is not active or stops being it before the outcome is known, REQUEST_TIMED_OUT when the deadline passed or
+/// the queue is full, UNKNOWN_SERVER_ERROR for a fault. Errors of single topics, partitions or resources are
+/// inside the answer.
 ///
 /// Authorization is the caller's job.
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
@@ -32,8 +33,8 @@ public interface Controller {
     <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
             ControllerContext context, NodeCall<Q, R> call, Q request);
 
-    /// Serves a request of the Kafka protocol with that API's response. Fails with UNSUPPORTED_VERSION if there is no
-    /// operation for it.
+    /// Serves a request of the Kafka protocol with that API's response. Fails with UNSUPPORTED_VERSION if there
+    /// is no operation for it.
     CompletableFuture<Message> forward(ControllerContext context, Message request);
 
     /// A voter is reached elsewhere than it registered.

@@ -12,13 +12,14 @@ interface ControllerOperation<Q, R> {
     /// @throws io.moldau.common.ApiException to refuse the request as a whole
     ControllerResult<R> plan(MetadataImage image, ControllerContext context, Q request);
 
-    /// Runs on the caller's thread before the request is queued, and must not block. Completes with the operation to
-    /// queue, which can carry what it had to ask other nodes for.
+    /// Runs on the caller's thread before the request is queued, and must not block. Completes with the
+    /// operation to queue, which can carry what it had to ask other nodes for.
     default CompletableFuture<ControllerOperation<Q, R>> prepare(Q request) {
         return CompletableFuture.completedFuture(this);
     }
 
-    /// Runs on the controller's thread when the records are applied, at or below `index`. Returns the response to send.
+    /// Runs on the controller's thread when the records are applied, at or below `index`. Returns the response
+    /// to send.
     default R applied(Q request, R response, long index) {
         return response;
     }

@@ -2,8 +2,8 @@ package io.moldau.metadata.controller;
 
 import com.google.protobuf.MessageLite;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
-/// The table of everything that the active controller can be asked to do. An operation is built at its first request.
-/// Any thread.
+/// The table of everything that the active controller can be asked to do. An operation is built at its first
+/// request. Any thread.
 import io.moldau.metadata.controller.op.AlterClientQuotas;
 import io.moldau.metadata.controller.op.AlterConfigs;
 import io.moldau.metadata.controller.op.AlterPartition;
@@ -167,7 +167,8 @@ public final class ControllerOperations {
         return new Row<>(call.name(), call.emptyRequest().getClass(), call, build);
     }
 
-    /// For an operation that only plans, and by which clients add to the metadata: it is refused when memory is short.
+    /// For an operation that only plans, and by which clients add to the metadata: it is refused when memory is
+    /// short.
     private static <Q, R> Row<Q, R> growing(
             String name, Class<Q> type, Function<ControllerParts, ControllerOperation<Q, R>> build) {
         return row(name, type, parts -> {

@@ -12,8 +12,8 @@ import java.util.function.Function;
 
 public final class NodeCall<Q extends MessageLite, R extends MessageLite> {
 
-    /// The connection that a call uses. Responses come in the order of requests, so what must be fast shares none
-    /// with what may be slow.
+    /// The connection that a call uses. Responses come in the order of requests, so what must be fast shares
+    /// none with what may be slow.
     public enum Lane {
         /// To the active controller: what keeps a broker's session.
         HEARTBEATS,

@@ -4,9 +4,9 @@ import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
 /// The controller of one node. It is active only while its node leads the metadata quorum.
 ///
-/// It activates and deactivates its parts: the [OperationQueue], which writes batches; [ControllerOperations], which
-/// serves requests; the periodic [ControllerTasks]; and [BrokerLiveness]. All of them run on one event loop. The
-/// quorum's callbacks only enqueue.
+/// It activates and deactivates its parts: the [OperationQueue], which writes batches; [ControllerOperations],
+/// which serves requests; the periodic [ControllerTasks]; and [BrokerLiveness]. All of them run on one event
+/// loop. The quorum's callbacks only enqueue.
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;

@@ -87,8 +87,8 @@ public interface MetadataQuorum extends AutoCloseable {
         return MoldauVersion.LATEST.level();
     }
 
-    /// Asks the processes that run at these addresses now for the highest level of `moldau.version` that they support.
-    /// Completes within seconds and never fails; a controller that does not respond has no entry.
+    /// Asks the processes that run at these addresses now for the highest level of `moldau.version` that they
+    /// support. Completes within seconds and never fails; a controller that does not respond has no entry.
     ///
     /// @param controllers other than this one, voters or not; one may be listed with several addresses
     default CompletableFuture<Map<Integer, Integer>> highestLevels(List<Voter> controllers) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Says which level of `moldau.version` a metadata record or a request between nodes needs, by [FormatTable].
 ///
-/// Protobuf's reflection is slow to load and to use, so it runs only if a level above the one in question has added
-/// to an older type, and visits only the fields that can lead to such an addition. Any thread.
+/// Protobuf's reflection is slow to load and to use, so it runs only if a level above the one in question has
+/// added to an older type, and visits only the fields that can lead to such an addition. Any thread.
 public final class FormatLevels {
 
     public static final FormatLevels CURRENT = new FormatLevels(FormatTable.ROWS);

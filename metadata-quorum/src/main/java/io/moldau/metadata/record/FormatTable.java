@@ -7,11 +7,12 @@ import java.util.List;
 
 /// The level of `moldau.version` from which each protobuf message, field and enum value may be written or sent.
 ///
-/// Rows of a released level never change. A new field of an existing message gets a second row for that message.
+/// Rows of a released level never change. A new field of an existing message gets a second row for that
+/// message.
 ///
-/// Level 0 includes optional fields that its first release ignores. They protect data, or tell peers what a release
-/// supports, and so cannot wait for a finalized level: the fields of `NoOpRecord`, `partition_memory_bytes`, the
-/// fields numbered from 40 in requests and responses, and `ControllerStatus`.
+/// Level 0 includes optional fields that its first release ignores. They protect data, or tell peers what a
+/// release supports, and so cannot wait for a finalized level: the fields of `NoOpRecord`,
+/// `partition_memory_bytes`, the fields numbered from 40 in requests and responses, and `ControllerStatus`.
 final class FormatTable {
 
     static final List<FormatLevels.Row> ROWS = List.of(

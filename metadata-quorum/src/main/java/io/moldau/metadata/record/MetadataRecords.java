@@ -15,7 +15,8 @@ public final class MetadataRecords {
 
     private MetadataRecords() {}
 
-    /// Why this release cannot go on after the record, if it finalizes a level of `moldau.version` that is too high.
+    /// Why this release cannot go on after the record, if it finalizes a level of `moldau.version` that is too
+    /// high.
     public static @Nullable String unsupportedLevel(MetadataRecord record) {
         if (!record.hasFeatureLevel()) {
             return null;

@@ -2,12 +2,13 @@ package io.moldau.common;
 
 import java.util.Optional;
 
-/// A level of the feature `moldau.version`, which says what a cluster may write: metadata records and their fields,
-/// file formats, and requests between nodes. A release that changes any of them adds one level.
+/// A level of the feature `moldau.version`, which says what a cluster may write: metadata records and their
+/// fields, file formats, and requests between nodes. A release that changes any of them adds one level.
 ///
 /// A cluster's level rises only when every node supports the new one, and never goes down.
 public enum MoldauVersion {
-    /// The level of a cluster whose metadata does not have the feature, and of a node that does not register it.
+    /// The level of a cluster whose metadata does not have the feature, and of a node that does not register
+    /// it.
     LEVEL_0,
     /// Files carry format versions, and data directories the level.
     LEVEL_1;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 /// A node that keeps `moldau.version` from rising.
 ///
-/// UpdateFeatures has only a message for a refusal, so blockers travel as its lines, one each, and `moldau upgrade`
-/// reads them back. Releases of level 0 name their first blocker in the same words, on the first line.
+/// UpdateFeatures has only a message for a refusal, so blockers travel as its lines, one each, and `moldau
+/// upgrade` reads them back. Releases of level 0 name their first blocker in the same words, on the first line.
 ///
 /// @param reason completes a sentence whose subject is the node; without a full stop
 /// @param remedy whole sentences; empty from a release of level 0

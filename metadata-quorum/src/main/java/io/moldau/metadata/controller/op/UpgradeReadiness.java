@@ -3,8 +3,8 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiException;
 /// Decides which nodes keep `moldau.version` from rising. Pure.
 ///
-/// A registration alone proves nothing: its node may have been stopped and rolled back since. So a broker must also be
-/// heard under that registration, and a controller must say just now what it supports.
+/// A registration alone proves nothing: its node may have been stopped and rolled back since. So a broker must
+/// also be heard under that registration, and a controller must say just now what it supports.
 ///
 /// @param voters they block even if they have never registered
 /// @param controllerLevels the highest level of each controller that has just responded

@@ -285,7 +285,8 @@ public final class Admission implements AutoCloseable {
         return PeerLevels.founding(settings.nodeId(), settings.fixedIds(), peers.latest());
     }
 
-    /// Asks these controllers now for the highest level that each supports. One that does not respond has no entry.
+    /// Asks these controllers now for the highest level that each supports. One that does not respond has no
+    /// entry.
     public CompletableFuture<Map<Integer, Integer>> highestLevels(List<Voter> controllers) {
         if (controllers.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());

@@ -16,8 +16,8 @@ final class PeerLevels {
 
     private PeerLevels() {}
 
-    /// The highest level that this release and all others that have responded support. A fixed voter that has not
-    /// responded may run any release, and makes it 0.
+    /// The highest level that this release and all others that have responded support. A fixed voter that has
+    /// not responded may run any release, and makes it 0.
     static int founding(int nodeId, List<Integer> fixedVoters, Collection<ControllerStatus> others) {
         var silent = new HashSet<>(fixedVoters);
         silent.remove(nodeId);

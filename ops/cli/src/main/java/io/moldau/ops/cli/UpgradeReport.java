@@ -43,8 +43,8 @@ record UpgradeReport(Versions.Survey survey, int targetLevel, Optional<String> r
         return !isFinalized() && refusal.isEmpty() && blockers().isEmpty();
     }
 
-    /// Those that the controller names, and those that have said themselves that they are too old. A controller of
-    /// level 0 names only one, and goes by registrations, which may be stale.
+    /// Those that the controller names, and those that have said themselves that they are too old. A controller
+    /// of level 0 names only one, and goes by registrations, which may be stale.
     List<UpgradeBlocker> blockers() {
         var blockers = new ArrayList<UpgradeBlocker>();
         List<UpgradeBlocker> named = refusal.map(UpgradeBlocker::namedIn).orElse(List.of());

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// A member of a consumer group that copies a topic in transactions, which also commit its offsets. It retries nothing
-/// itself: a client call that fails ends it.
+/// A member of a consumer group that copies a topic in transactions, which also commit its offsets. It retries
+/// nothing itself: a client call that fails ends it.
 final class CopyingLoad implements AutoCloseable {
 
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
