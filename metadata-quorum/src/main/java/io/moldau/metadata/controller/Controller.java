@@ -1,6 +1,5 @@
 package io.moldau.metadata.controller;
 
-import com.google.protobuf.MessageLite;
 import io.moldau.common.Endpoint;
 import io.moldau.metadata.controller.op.AlterPartition;
 /// The active controller, which does what [ControllerOperations] lists. Responses come when what they say is
@@ -23,19 +22,10 @@ import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsResponseData;
-import io.moldau.wire.protocol.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-public interface Controller {
-
-    /// Serves one of the nodes' own requests.
-    <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
-            ControllerContext context, NodeCall<Q, R> call, Q request);
-
-    /// Serves a request of the Kafka protocol with that API's response. Fails with UNSUPPORTED_VERSION if there
-    /// is no operation for it.
-    CompletableFuture<Message> forward(ControllerContext context, Message request);
+public interface Controller extends ControllerCalls {
 
     /// A voter is reached elsewhere than it registered.
     CompletableFuture<Boolean> controllerMoved(ControllerContext context, int controllerId, List<Endpoint> listeners);
