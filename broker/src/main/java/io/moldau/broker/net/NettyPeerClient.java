@@ -215,6 +215,9 @@ final class NettyPeerClient implements PeerClient {
             connect();
         } else if (loggingIn || now.negotiating) {
             unsent.add(pending);
+        } else if (mustNegotiate(now, pending)) {
+            unsent.add(pending);
+            negotiate(now);
         } else {
             now.sendAgreed(pending);
         }
@@ -311,14 +314,22 @@ final class NettyPeerClient implements PeerClient {
     }
 
     private void sendWaiting(Link ready) {
-        if (negotiates && ready.versions == null) {
-            negotiate(ready);
-            return;
-        }
         Pending next;
-        while (link == ready && (next = unsent.poll()) != null) {
-            ready.sendAgreed(next);
+        while (link == ready && !ready.negotiating && (next = unsent.peek()) != null) {
+            if (mustNegotiate(ready, next)) {
+                negotiate(ready);
+                return;
+            }
+            ready.sendAgreed(unsent.remove());
         }
+    }
+
+    /// Every release serves the nodes' own requests of level 0. Elections and heartbeats therefore do not wait
+    /// for ApiVersions, which older releases throttle by client quotas.
+    private boolean mustNegotiate(Link on, Pending pending) {
+        return negotiates
+                && on.versions == null
+                && !(pending instanceof OwnPending own && own.needed == MoldauVersion.OLDEST);
     }
 
     /// Once for each connection: the other node may have been restarted with another release since the last

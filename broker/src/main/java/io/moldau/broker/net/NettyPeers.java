@@ -79,7 +79,7 @@ public final class NettyPeers implements PeerClients {
                         loops, addresses, clientIdPrefix, limits, tls, new PeerLogin(mechanism, work), negotiates);
     }
 
-    /// The same for nodes that may run another release: each connection begins with ApiVersions.
+    /// The same for nodes that may run another release: ApiVersions precedes the first request that depends on it.
     public NettyPeers negotiating() {
         return new NettyPeers(loops, addresses, clientIdPrefix, limits, tls, login, true);
     }

@@ -139,7 +139,10 @@ final class RequestDispatcher {
             if (api.requestHeaderVersion(apiVersion) >= 2) {
                 body.skipTaggedFields();
             }
-            ClientAllowances allowances = quota.of(client.principal(), clientId);
+            // A node's negotiation is exempt, as the replication that follows it is.
+            ClientAllowances allowances = api == ApiKey.API_VERSIONS && memory.isNodes()
+                    ? ClientAllowances.NONE
+                    : quota.of(client.principal(), clientId);
             long startedNanos =
                     allowances.request() == null ? 0 : connection.deadlines().nowNanos();
             decoded.beginBody();

@@ -108,11 +108,19 @@ class PeerNegotiationTest {
     }
 
     @Test
+    void aRequestOfLevelZeroDoesNotWaitForNegotiation() {
+        assertThatThrownBy(client.call((short) 20_099, ByteBuffer.allocate(0), TIMEOUT_MS)::join)
+                .hasCauseInstanceOf(ApiException.class);
+        assertThat(received).isEmpty();
+    }
+
+    @Test
     void eachConnectionNegotiatesAgain() {
+        assertThat(fetch(12, 6)).isEqualTo(6);
         // A key that the server does not know, at a level that it claims: it closes the connection.
         assertThatThrownBy(client.call((short) 20_099, ByteBuffer.allocate(0), TIMEOUT_MS)::join)
                 .hasCauseInstanceOf(ApiException.class);
         assertThat(fetch(12, 7)).isEqualTo(7);
-        assertThat(received).containsExactly("ApiVersions", "ApiVersions", "Fetch v12");
+        assertThat(received).containsExactly("ApiVersions", "Fetch v12", "ApiVersions", "Fetch v12");
     }
 }

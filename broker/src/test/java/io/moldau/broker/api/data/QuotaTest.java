@@ -164,4 +164,17 @@ class QuotaTest {
         assertThat(empty.throttleTimeMs()).isBetween(1, 1000);
         assertThat(empty.responses()).isEmpty();
     }
+
+    @Test
+    void aNodesNegotiationIsNotThrottled() {
+        String clientId = "moldau-2-fetcher";
+        node.quota(clientId, QuotaKey.REQUEST_PERCENTAGE, 0.0001);
+        try (var peer = new RawClient(node.address(), clientId)) {
+            for (int i = 0; i < 3; i++) {
+                var response =
+                        peer.call(ApiKey.API_VERSIONS, 2, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
+                assertThat(response.throttleTimeMs()).isZero();
+            }
+        }
+    }
 }
