@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -196,18 +197,20 @@ class RatisClusterTest {
                 .get(WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
+    private CompletableFuture<?> append(Member leader, String key, String value) {
+        return leader.quorum.append(batch(
+                leader.readyIn,
+                List.of(MetadataRecords.of(ConfigRecord.newBuilder()
+                        .setResourceType(ConfigResource.Type.BROKER.code())
+                        .setName(key)
+                        .setValue(value)
+                        .build()))));
+    }
+
     /// @return whether it was acknowledged
     private boolean write(Member leader, String key, String value) throws Exception {
         try {
-            leader.quorum
-                    .append(batch(
-                            leader.readyIn,
-                            List.of(MetadataRecords.of(ConfigRecord.newBuilder()
-                                    .setResourceType(ConfigResource.Type.BROKER.code())
-                                    .setName(key)
-                                    .setValue(value)
-                                    .build()))))
-                    .get(WAIT_SECONDS, TimeUnit.SECONDS);
+            append(leader, key, value).get(WAIT_SECONDS, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
             return false;
@@ -687,7 +690,9 @@ class RatisClusterTest {
         }
         int written = 0;
         for (; faults.faults().isEmpty(); written++) {
-            write("key-" + written, "x".repeat(2000));
+            // Ratis may never complete the append that met the full disk. The fault would have ended the process.
+            var append = append(leader(), "key-" + written, "x".repeat(2000));
+            Await.whileTrue(() -> !append.isDone() && faults.faults().isEmpty());
             assertThat(written).as("entries in a segment of 64 KB").isLessThan(100);
         }
         assertThat(faults.faults())
