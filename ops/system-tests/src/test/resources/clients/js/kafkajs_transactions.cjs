@@ -127,6 +127,8 @@ async function offsets() {
       return told === 'done';
     });
     await t[end]();
+    // A commit is acknowledged before its marker has reached the group's coordinator.
+    if (end === 'commit') await until('the committed offset', async () => (await committed()) === offset);
     observed(`offset after ${end}`, await committed());
   }
   await p.disconnect();
