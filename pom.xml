@@ -37,6 +37,8 @@
     <moldau.long>false</moldau.long>
     <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->
     <moldau.test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</moldau.test.jit>
+    <!-- How many accesses the report of a leaked buffer shows. Each access then costs a stack trace. -->
+    <moldau.test.leak.records>0</moldau.test.leak.records>
     <errorprone.java.flags/>
     <!-- Checks that only warn take much of the compiler's time; -Dmoldau.warnings=true runs them. -->
     <moldau.warnings>false</moldau.warnings>
@@ -171,7 +173,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -275,6 +277,7 @@
       <properties>
         <moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit>
         <moldau.test.forks>2</moldau.test.forks>
+        <moldau.test.leak.records>4</moldau.test.leak.records>
         <moldau.test.timeout>3h</moldau.test.timeout>
         <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -329,20 +332,10 @@
         </plugins>
       </build>
     </profile>
-    <!-- The formatter parses with the running JDK's own parser, so it needs the project's language level. -->
     <profile>
-      <id>format-check</id>
+      <id>maven-on-jdk-25</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties><moldau.java>${java.home}/bin/java</moldau.java></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

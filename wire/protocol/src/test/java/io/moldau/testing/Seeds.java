@@ -20,6 +20,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SeedsExtension.class)
 public @interface Seeds {
 
-    /// How many seeds an ordinary build tries.
+    /// How many seeds the long form tries. The short form tries a third of them, but at least four.
     int count() default 20;
 }

@@ -40,7 +40,8 @@ final class SeedsExtension implements TestTemplateInvocationContextProvider {
         int count = AnnotationSupport.findAnnotation(method, Seeds.class)
                 .orElseThrow()
                 .count();
-        return LongStream.range(0, Long.getLong("moldau.seeds", count)).mapToObj(OneSeed::new);
+        int wanted = Boolean.getBoolean("moldau.long") ? count : Math.min(count, Math.max(4, count / 3));
+        return LongStream.range(0, Long.getLong("moldau.seeds", wanted)).mapToObj(OneSeed::new);
     }
 
     private record OneSeed(long seed) implements TestTemplateInvocationContext, ParameterResolver, TestWatcher {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,11 +30,13 @@ class TransactionCopyIT {
     @TempDir
     private Path folder;
 
-    /// Two kills of coordinators, and a pause of one.
+    /// Two kills of coordinators, and a pause of one. The short form has these faults in [MixedTransactionsIT],
+    /// and this kind of load in [StreamsExactlyOnceIT].
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void shortForm(Subject subject) throws Exception {
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    void fewFaults(Subject subject) throws Exception {
         var settings = settings("transactional copy, short");
         try (var cluster = ClusterProcesses.start(plan(subject));
                 var run = new ChaosRun(cluster, settings);

@@ -52,7 +52,7 @@ class CommandsIT {
     }
 
     private String refused(int status, String line) throws Exception {
-        Launch result = launch("", line.split(" ", -1));
+        Launch result = Launch.cheaply(folder, "", line.split(" ", -1));
         assertThat(result.status())
                 .as(line + ": " + result.out() + result.error())
                 .isEqualTo(status);

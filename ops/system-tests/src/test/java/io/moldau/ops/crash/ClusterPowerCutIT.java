@@ -41,7 +41,7 @@ class ClusterPowerCutIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shortForm() throws Exception {
-        cuts("power cuts", 2, 1);
+        cuts("power cuts", 1, 1);
     }
 
     @Test

@@ -8,9 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The requests of [ProtocolFaults], sent to Apache Kafka: it answers with the codes that the table has.
+///
+/// Long form only: it runs no code of ours.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class ReferenceFaultsIT {
 
     @Test

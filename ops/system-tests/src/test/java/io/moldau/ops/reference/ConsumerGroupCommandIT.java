@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka's ConsumerGroupCommand in all its options, and what ConfigCommand does for groups,
 /// asked of Apache Kafka and of Moldau while groups of every kind are there ([GroupScene]): they
 /// print the same, but for the wording of refusals.
+///
+/// Long form only: the parity gate compares this tool with fewer options.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class ConsumerGroupCommandIT {
 
     private static final List<String> SETTINGS = List.of(

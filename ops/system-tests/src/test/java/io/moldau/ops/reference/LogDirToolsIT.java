@@ -11,12 +11,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with three log directories, asked by the reference's tools to show them, to move replicas between them and
 /// to cordon them: they print what they print of the reference, but for the wording of refusals.
 ///
 /// Both nodes use the same paths, one after the other: the tools print directories in the order of their hashes.
+///
+/// Long form only: the parity gate compares these tools with fewer options.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 class LogDirToolsIT {
 
     private static final String TOPICS = "TopicCommand";

@@ -36,6 +36,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A disk that runs full under load, of 120 MB: the node stays, and does all but take records of clients; those return
@@ -453,6 +454,7 @@ class FullDiskIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void oneOfThreeControllersIsFullAndTheOthersGoOn() throws Exception {
         SmallVolume.assumePossible(folder);
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
@@ -470,7 +472,7 @@ class FullDiskIT {
             try (var cluster = ClusterProcesses.start(plan)) {
                 var admin = cluster.view().admin();
                 cluster.view().createTopic(GREEDY.topic(), 1, Map.of());
-                for (int round = 1; round <= (LONG ? 6 : 1); round++) {
+                for (int round = 1; round <= 6; round++) {
                     int full = cluster.view().activeController();
                     var volume = Objects.requireNonNull(volumes.get(full));
                     volume.leave(0);
