@@ -32,7 +32,7 @@
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
     <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
-    <moldau.test.forks>3</moldau.test.forks>
+    <moldau.test.forks>4</moldau.test.forks>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
     <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->
@@ -175,7 +175,8 @@
             <forkCount>${moldau.test.forks}</forkCount>
             <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
-            <runOrder>alphabetical</runOrder>
+            <!-- The simulator and the Ratis clusters take longest, and so must not start last. -->
+            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -77,6 +77,7 @@ class ControllersIT {
 
     private static NodeContainer controller(int id) {
         return new NodeContainer(id)
+                .with("MOLDAU_JVM_OPTS", "-XX:TieredStopAtLevel=1")
                 .with("MOLDAU_PROCESS_ROLES", "controller")
                 .with("MOLDAU_LISTENERS", "CONTROLLER://:9093")
                 .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "CONTROLLER")

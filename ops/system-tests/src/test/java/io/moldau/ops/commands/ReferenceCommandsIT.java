@@ -21,9 +21,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about what only Apache Kafka has so far, against Apache Kafka: rights, users and transactions.
+///
+/// Long form only: `CommandJsonTest` runs the same commands against a node of ours.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReferenceCommandsIT {
 

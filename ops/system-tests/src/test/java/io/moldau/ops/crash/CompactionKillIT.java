@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactionKillIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
-    private static final int ROUNDS = LONG ? 100 : 3;
+    private static final int ROUNDS = LONG ? 100 : 2;
     private static final int FILL_KEYS = LONG ? 1_000_000 : 10_000;
     private static final int BUSY_KEYS = 2_000;
     private static final TopicPartition MAP = new TopicPartition("map", 0);

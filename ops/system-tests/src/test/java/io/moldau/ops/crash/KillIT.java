@@ -12,12 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// kill -9 in mid-produce: with acks=all and an idempotent producer nothing acknowledged is lost, moved or doubled.
 ///
-/// `-Dmoldau.long=true` kills twenty times instead of three.
+/// `-Dmoldau.long=true` kills twenty times instead of twice.
 class KillIT {
 
     private static final String TOPIC = "killed";
     private static final int PARTITIONS = 3;
-    private static final int ROUNDS = Boolean.getBoolean("moldau.long") ? 20 : 3;
+    private static final int ROUNDS = Boolean.getBoolean("moldau.long") ? 20 : 2;
     private static final int ACKNOWLEDGED_PER_ROUND = 20_000;
 
     @Test

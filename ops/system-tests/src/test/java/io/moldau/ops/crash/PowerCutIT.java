@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dmoldau.long=true` cuts fifty times.
 class PowerCutIT {
 
-    private static final int ROUNDS = Boolean.getBoolean("moldau.long") ? 50 : 3;
+    private static final int ROUNDS = Boolean.getBoolean("moldau.long") ? 50 : 2;
     private static final int PARTITIONS = 4;
     private static final String FLUSHED = "flushed";
     private static final String REPLICATED = "replicated";

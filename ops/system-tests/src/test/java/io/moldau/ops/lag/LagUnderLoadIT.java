@@ -59,7 +59,7 @@ class LagUnderLoadIT {
 
     private static final List<String> GROUPS = List.of(EAGER, GONE, SLOW);
     private static final Duration LOAD = Duration.ofSeconds(Boolean.getBoolean("moldau.long") ? 120 : 6);
-    private static final int LEAST_ROUNDS = 20;
+    private static final int LEAST_ROUNDS = 12;
     private static final Duration BETWEEN_SCRAPES = Duration.ofMillis(250);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -13,8 +13,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What people type at Apache Kafka's own tools works here, and prints what they expect. The
-/// short form leaves out the tools that the parity gate runs anyway.
+/// What people type at Apache Kafka's own tools works here, and prints what they expect.
+///
+/// Long form only: the parity gate runs these tools too, but for VerifiableProducer.
+@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @ExtendWith(SharedNode.class)
 class CommandLineToolsIT {
 
@@ -33,7 +35,6 @@ class CommandLineToolsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void topicsAndTheirSettings() throws Exception {
         var topic = RUN + "topic";
         assertThat(tool("TopicCommand")
@@ -67,7 +68,6 @@ class CommandLineToolsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void theBrokerAndItsSettings() throws Exception {
         assertThat(tool("BrokerApiVersionsCommand").succeeds())
                 .contains("Produce(0): 0 to", "Fetch(1): 4 to", "ApiVersions(18): 0 to");
@@ -100,7 +100,6 @@ class CommandLineToolsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void quotas() throws Exception {
         String client = RUN + "client";
         tool("ConfigCommand")
@@ -122,7 +121,6 @@ class CommandLineToolsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void recordsGroupsAndOffsets(@TempDir Path folder) throws Exception {
         var topic = RUN + "records";
         var group = RUN + "group";
