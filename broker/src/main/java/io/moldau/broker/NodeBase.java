@@ -68,7 +68,8 @@ record NodeBase(
             SeenMetadata seen,
             Closings closings) {
         Time time = services.time();
-        TimerThread timer = closings.opened("timer", new TimerThread("moldau-timer", time, services.faults()));
+        TimerThread timer = closings.opened(
+                "timer", new TimerThread("moldau-timer", time, closings.exceptRejectionsAtStop(services.faults())));
         var threads = new NodeThreads(closings, config.get(NetworkKeys.BACKGROUND_THREADS), time, services.faults());
         NetworkConfig network = settings.network();
         EventLoops loops = closings.opened("event loops", new EventLoops(network.eventLoops(), time));

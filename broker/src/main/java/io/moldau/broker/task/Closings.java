@@ -1,8 +1,10 @@
 package io.moldau.broker.task;
 
+import io.moldau.common.FaultHandler;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,20 @@ public final class Closings implements AutoCloseable {
     private record Closing(String what, AutoCloseable action) {}
 
     private final Deque<Closing> closings = new ConcurrentLinkedDeque<>();
+
+    private volatile boolean stopping;
+
+    /// For a thread that outlives the executors it hands work to, as the timer does: while the node stops, an
+    /// executor that rejects work is no fault.
+    public FaultHandler exceptRejectionsAtStop(FaultHandler faults) {
+        return (where, fault) -> {
+            if (stopping && fault instanceof RejectedExecutionException) {
+                LOG.debug("Task dropped during shutdown where=\"{}\"", where, fault);
+            } else {
+                faults.handle(where, fault);
+            }
+        };
+    }
 
     /// Has a part closed.
     public <T extends AutoCloseable> T opened(String what, T part) {
@@ -42,6 +58,7 @@ public final class Closings implements AutoCloseable {
 
     @Override
     public void close() {
+        stopping = true;
         Closing closing;
         while ((closing = closings.pollFirst()) != null) {
             try {
