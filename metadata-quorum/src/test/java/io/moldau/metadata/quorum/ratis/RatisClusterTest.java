@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -688,11 +689,14 @@ class RatisClusterTest {
         } else {
             diskOf(sick).runFull();
         }
-        int written = 0;
-        for (; faults.faults().isEmpty(); written++) {
+        var acknowledged = new ArrayList<String>();
+        for (int written = 0; faults.faults().isEmpty(); written++) {
             // Ratis may never complete the append that met the full disk. The fault would have ended the process.
             var append = append(leader(), "key-" + written, "x".repeat(2000));
             Await.whileTrue(() -> !append.isDone() && faults.faults().isEmpty());
+            if (append.state() == Future.State.SUCCESS) {
+                acknowledged.add("key-" + written);
+            }
             assertThat(written).as("entries in a segment of 64 KB").isLessThan(100);
         }
         assertThat(faults.faults())
@@ -709,8 +713,8 @@ class RatisClusterTest {
         for (String key : List.of("before", "without", "after")) {
             assertThat(member(id).config(key)).as(key).isEqualTo("value");
         }
-        for (int i = 0; i < written; i++) {
-            assertThat(member(id).config("key-" + i)).as("key-" + i).isNotNull();
+        for (String key : acknowledged) {
+            assertThat(member(id).config(key)).as(key).isNotNull();
         }
     }
 
