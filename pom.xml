@@ -32,7 +32,7 @@
     <moldau.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</moldau.jvm.flags>
     <moldau.test.flags/>
     <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
-    <moldau.test.forks>4</moldau.test.forks>
+    <moldau.test.forks>3</moldau.test.forks>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
     <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->

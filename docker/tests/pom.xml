@@ -11,6 +11,9 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>ops</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-image</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <!-- Only for the order: containers do not run beside the system tests, whose processes would starve them, and whose browser
+         aborts its requests when a network interface appears. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>system-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>wire-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-testcontainers</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DynamicTest;
 /// @param command the interpreter and the script
 public record ClientScript(List<String> command) {
 
-    private static final long DEADLINE_SECONDS = 300;
+    private static final long DEADLINE_SECONDS = 600;
 
     public static ClientScript python(String module, String script) {
         return new ClientScript(List.of(

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a person does in the console, done by a browser without a window: `clients/js/console_tasks.cjs` has the tasks.
@@ -225,6 +227,7 @@ class ConsoleIT {
     }
 
     @TestFactory
+    @Timeout(value = 11, unit = TimeUnit.MINUTES)
     List<DynamicTest> tasks() throws Exception {
         Files.createDirectories(PICTURES);
         var facts = Map.of("orders", ORDERS, "firstMs", FIRST_MS, "stopped", 3, "offline", "payments-2");
