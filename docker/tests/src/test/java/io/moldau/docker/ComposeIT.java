@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.moldau.testing.FreePorts;
+import io.moldau.testing.LongForm;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -96,6 +97,7 @@ class ComposeIT {
     }
 
     @Test
+    @LongForm(shortForm = "theClusterServesThisMachineAndIsWatched")
     void theSmallFileRunsOneNode() throws Exception {
         Programs.require(COMPOSE, "version");
         int port = FreePorts.next();

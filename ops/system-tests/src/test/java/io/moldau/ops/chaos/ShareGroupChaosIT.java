@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.share.ShareRun;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// brokers are killed. Its history and its dead letters are checked record by record.
 ///
 /// The options are those of [ChaosIT].
+@LongForm(shortForm = "SimulationTest")
 class ShareGroupChaosIT {
     @TempDir
     private Path folder;

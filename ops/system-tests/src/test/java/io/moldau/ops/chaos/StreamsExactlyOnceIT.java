@@ -11,6 +11,7 @@ import io.moldau.ops.chaos.streams.StreamsInput;
 import io.moldau.ops.chaos.streams.StreamsOutput;
 import io.moldau.ops.chaos.streams.StreamsPrograms;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// count, join and sum comes out as if nothing had happened.
 ///
 /// The options are those of [ChaosIT]; `-Dmoldau.chaos.rounds=N` asks for N kills.
+@LongForm(shortForm = "MixedTransactionsIT")
 class StreamsExactlyOnceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);

@@ -9,6 +9,7 @@ import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.reference.Tool;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -144,6 +145,7 @@ class ClientMetricsIT {
     }
 
     @Test
+    @LongForm(shortForm = "theJavaClientsMetricsAreTold")
     void librdkafkasMetricsAreTold() throws Exception {
         ClientScript.currentPython("metrics_push.py").run(bootstrap, "rdkafka");
         assertThat(scrape().contains(

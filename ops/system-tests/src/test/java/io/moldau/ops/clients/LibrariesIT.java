@@ -2,6 +2,7 @@ package io.moldau.ops.clients;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.SharedNode;
+import io.moldau.testing.LongForm;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -14,6 +15,7 @@ class LibrariesIT {
     private final String run = Long.toString(ProcessHandle.current().pid(), 36);
 
     @TestFactory
+    @LongForm(shortForm = "currentConfluentKafka")
     List<DynamicTest> confluentKafka(Broker broker) {
         return ClientScript.python("confluent_kafka", "confluent_checks.py").tests(broker, "confluent-" + run);
     }

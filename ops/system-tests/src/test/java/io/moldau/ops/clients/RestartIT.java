@@ -2,12 +2,14 @@ package io.moldau.ops.clients;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Records and committed offsets of every library are found again after kill -9, and after a clean stop.
+@LongForm(shortForm = "KillIT")
 class RestartIT {
 
     @Test

@@ -6,6 +6,7 @@ import io.moldau.broker.tls.TestAuthority;
 import io.moldau.common.Endpoint;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.ThreeNodes;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with everything on TLS: clients, replication, controllers and the messages of their quorum. Everybody
 /// shows a certificate.
+@LongForm(shortForm = "SaslClusterIT")
 class TlsClusterIT {
 
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=authority");

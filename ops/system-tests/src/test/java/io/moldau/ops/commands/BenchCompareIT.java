@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.LongForm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ class BenchCompareIT {
     private Path folder;
 
     @Test
+    @LongForm(shortForm = "whatCannotBeMeasuredIsToldAndTheRestGoesOn")
     void bothGetTheSameLoadAndEveryRoundIsTold() throws Exception {
         Path out = folder.resolve("result.json");
         String peer = NodeProcess.launcher()

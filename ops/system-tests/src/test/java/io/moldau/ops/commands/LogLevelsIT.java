@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.Tool;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,6 +64,7 @@ class LogLevelsIT {
     }
 
     @Test
+    @LongForm(shortForm = "aPackageIsMadeTalkativeAndQuietAgain")
     void apacheKafkasToolDoesTheSame() throws Exception {
         assertThat(configs("--describe").succeeds()).contains("root=INFO", "io.moldau.broker.Node=INFO");
         configs("--alter", "--add-config", "io.moldau.ops.AdministeredNode=WARN")

@@ -10,6 +10,7 @@ import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// acknowledged is lost, moved or doubled in either case.
 ///
 /// `-Dmoldau.long=true` cuts a hundred times and fifty times, `-Dmoldau.chaos.rounds=N` as often as that says.
+@LongForm(shortForm = "PowerCutIT")
 class ClusterPowerCutIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

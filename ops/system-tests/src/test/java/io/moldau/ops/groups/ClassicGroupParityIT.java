@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.groups.GroupTalk.Member;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Stories of classic groups, told to Apache Kafka and to Moldau: every answer is the same, field by field, but for
 /// ids.
+@LongForm(shortForm = "ParityGateIT")
 class ClassicGroupParityIT {
 
     private static final int INITIAL_DELAY_MS = 1_500;

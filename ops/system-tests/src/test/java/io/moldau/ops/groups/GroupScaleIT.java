@@ -8,6 +8,7 @@ import io.moldau.ops.groups.ConsumerCrowd.Protocol;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// must when one comes or goes, and restarts one by one move none. The long form (`-Dmoldau.long=true`) has the
 /// restarts, and 200 consumers and 1,000 partitions with the reference beside Moldau; its figures are written to
 /// `target/group-scale.md`.
+@LongForm(shortForm = "ConsumerClientsTest")
 class GroupScaleIT {
 
     private static final List<String> SETTINGS = List.of(

@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,9 @@ class ParityGateIT {
 
     private static final Path LIST = Checkout.file("ops/docs/parity.md");
     private static final Path TRANSCRIPTS = Path.of("target", "parity");
+
+    /// The other libraries and Kafka's tools send requests that these three compare as well.
+    private static final Set<String> SHORT_FORM = Set.of("java", "librdkafka", "protocol");
 
     private final Map<Subject, Cluster> clusters = new EnumMap<>(Subject.class);
 
@@ -58,7 +62,11 @@ class ParityGateIT {
         List<Script> all = Scripts.all();
         String property = System.getProperty("moldau.parity.scripts");
         if (property == null) {
-            return all;
+            return Boolean.getBoolean("moldau.long")
+                    ? all
+                    : all.stream()
+                            .filter(script -> SHORT_FORM.contains(script.name()))
+                            .toList();
         }
         List<String> names = List.of(property.split(","));
         assertThat(all).extracting(Script::name).containsAll(names);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The reference's dump tool reads every file that a node leaves behind, and finds nothing wrong with it.
 class DumpLogSegmentsIT {
@@ -30,7 +30,7 @@ class DumpLogSegmentsIT {
     private static final int RECORDS = 20_000;
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    @MethodSource("stops")
     void everyFileIsSound(boolean stopCleanly, @TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
         var node = NodeProcess.start(data, "offsets.topic.num.partitions=1");
@@ -101,5 +101,9 @@ class DumpLogSegmentsIT {
 
     private static String files(Path folder, String suffix) throws Exception {
         return list(folder, suffix).stream().map(Path::toString).collect(Collectors.joining(","));
+    }
+
+    static List<Boolean> stops() {
+        return Boolean.getBoolean("moldau.long") ? List.of(true, false) : List.of(false);
     }
 }

@@ -10,6 +10,7 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,7 @@ class LostMetadataIT {
     }
 
     @Test
+    @LongForm(shortForm = "aLateControllerCostsNoRecord")
     void aRestoredControllerCostsNoRecord() throws Exception {
         write("old");
         controller.stop();

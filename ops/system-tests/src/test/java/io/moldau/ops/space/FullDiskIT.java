@@ -7,6 +7,7 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -412,6 +413,7 @@ class FullDiskIT {
     }
 
     @Test
+    @LongForm(shortForm = "aNodeTakesRecordsAgainWhenThereIsSpace")
     void oneOfThreeBrokersIsFullAndTheOthersLead() throws Exception {
         SmallVolume.assumePossible(folder);
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
