@@ -8,8 +8,12 @@ RUN /opt/moldau/bin/moldau make-cache
 
 FROM ${BASE}
 COPY --from=made /opt/moldau /opt/moldau
-RUN mkdir -p /var/lib/moldau && chown 1000:1000 /var/lib/moldau
-ENV MOLDAU_LOG_DIRS=/var/lib/moldau
+# A new volume takes its owner from the image, also where it is mounted for Kafka's images. Bitnami's user is in group 0.
+RUN mkdir -p /var/lib/moldau /var/lib/kafka/data /bitnami/kafka/data /tmp/kraft-combined-logs /tmp/kafka-logs \
+    && chown 1000:1000 /var/lib/moldau \
+    && chown -R 1000:0 /var/lib/kafka /bitnami /tmp/kraft-combined-logs /tmp/kafka-logs \
+    && chmod -R g+w /var/lib/kafka /bitnami /tmp/kraft-combined-logs /tmp/kafka-logs
+ENV MOLDAU_LOG_DIRS=/var/lib/moldau MOLDAU_IN_IMAGE=true
 VOLUME /var/lib/moldau
 EXPOSE 9092 9093 9644
 # By number, so that Kubernetes can tell that it is not root.

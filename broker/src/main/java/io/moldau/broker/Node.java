@@ -105,6 +105,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void startAll() throws IOException {
+        config.warnings().forEach(LOG::warn);
         config.withoutEffect()
                 .forEach((key, reason) -> LOG.info("setting without effect key={} reason=\"{}\"", key, reason));
         String untranslated = SystemError.learnTranslations();

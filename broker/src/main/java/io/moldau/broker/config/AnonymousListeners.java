@@ -44,7 +44,8 @@ final class AnonymousListeners {
                 + String.join(",", config.get(NetworkKeys.LISTENERS))
                 + "). If everybody there may come in, add the line "
                 + MoldauKeys.ALLOW_ANONYMOUS_LISTENERS + "=" + String.join(",", line)
-                + " to the configuration. Otherwise bind to localhost, or ask for SASL, for certificates"
+                + " to the configuration (as a variable: MOLDAU_ALLOW_ANONYMOUS_LISTENERS=" + String.join(",", line)
+                + "). Otherwise bind to localhost, or ask for SASL, for certificates"
                 + " (ssl.client.auth=required) or, at admin.listener, for admin.token.");
     }
 

@@ -262,8 +262,10 @@ public final class KnownConfigValidator implements ConfigValidator {
                     .findFirst()
                     .orElse(null);
             if (known == null) {
-                return invalid("There is no " + kind + " setting " + name + ". The nearest valid name is "
-                        + schema.nearest(name) + ".");
+                String near = ConfigSchema.near(
+                        name, schema.keys().stream().map(ConfigKey::name).toList());
+                return invalid("There is no " + kind + " setting " + name + "."
+                        + (near == null ? "" : " The nearest valid name is " + near + "."));
             }
             ApiError error = checkValue(known, override.getValue(), Errors.INVALID_CONFIG);
             if (error != null) {

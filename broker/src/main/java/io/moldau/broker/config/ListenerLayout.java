@@ -32,6 +32,12 @@ final class ListenerLayout {
         return controllerListenerNames.contains(name);
     }
 
+    /// Whether an explicit `listener.security.protocol.map` names the listener.
+    boolean isMapped(String name) {
+        return values.isSet(NetworkKeys.LISTENER_SECURITY_PROTOCOL_MAP)
+                && protocolMap().containsKey(name);
+    }
+
     Endpoint controllerListener() {
         String name = controllerListenerNames.stream().findFirst().orElse("CONTROLLER");
         return new Endpoint(name, protocol(name), "", 0);

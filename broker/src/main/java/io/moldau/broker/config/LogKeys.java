@@ -283,7 +283,7 @@ public final class LogKeys {
                             .importance(HIGH)
                             .describedAs("How often the reference writes log start offsets to their checkpoint file."),
                     Reasons.STARTS),
-            KnownKey.used(LOG_PREALLOCATE).clusterWide(),
+            KnownKey.accepted(LOG_PREALLOCATE, Reasons.PREALLOCATION).clusterWide(),
             KnownKey.accepted(
                     ConfigKey.of("log.initial.task.delay.ms", ConfigType.longAtLeast(0L))
                             .defaultTo(30_000L)

@@ -38,6 +38,7 @@ public final class NodeConfig {
 
     private final ConfigValues values;
     private final Map<String, String> ofListeners;
+    private final Map<String, String> ignored;
     private final int nodeId;
     private final Set<Role> roles;
     private final List<Endpoint> listeners;
@@ -52,8 +53,16 @@ public final class NodeConfig {
     /// @param problems is told what is wrong with settings that are right one by one; what is made then, if it
     /// returns, is good for nothing else
     private NodeConfig(Map<String, String> settings, Consumer<ConfigException> problems) {
-        this.values = BrokerConfigKeys.SCHEMA.parse(brokerSettings(settings));
-        this.ofListeners = listenerSettings(settings);
+        SortedSettings sorted = SortedSettings.of(settings);
+        this.values = BrokerConfigKeys.SCHEMA.parse(sorted.ofNode());
+        this.ofListeners = sorted.ofListeners();
+        this.ignored = sorted.ignored();
+        if (isForZooKeeper(settings)) {
+            problems.accept(new ConfigException("zookeeper.connect is set and process.roles is not: these settings are"
+                    + " for a ZooKeeper cluster, and would start a new, empty cluster of one node. Migrate the cluster"
+                    + " to KRaft with Apache Kafka 3.9 and run 'moldau adopt'. For a new cluster, remove"
+                    + " zookeeper.connect."));
+        }
         UnsupportedSettings.refuseWhatIsNotBuilt(values);
         this.nodeId = nodeId(values);
         this.roles = roles(values);
@@ -101,7 +110,7 @@ public final class NodeConfig {
     }
 
     /// @param settings by Kafka's names, as a `server.properties` file or the command line has them
-    /// @throws ConfigException if a key is unknown (naming the nearest), a value is not allowed, two settings
+    /// @throws ConfigException if a key is a likely typo ([ForeignKeys]), a value is not allowed, two settings
     /// contradict each other (naming both), or one asks for what is not built
     public static NodeConfig fromProperties(Map<String, String> settings) {
         return new NodeConfig(settings, problem -> {
@@ -117,38 +126,62 @@ public final class NodeConfig {
     /// Whether a setting of this name is looked at, be it to refuse it with a reason of its own.
     public static boolean knows(String name) {
         return BrokerConfigKeys.SCHEMA.key(name) != null
-                || isForPlugin(name)
-                || name.startsWith(ListenerSettings.PREFIX)
-                || isUnbuilt(name);
+                || SortedSettings.isParameter(name)
+                || name.startsWith(ListenerSettings.PREFIX);
     }
 
     /// Everything that would make [#fromProperties] refuse the settings, as far as it can be told at once:
     /// contradictions are looked for between settings that are right one by one.
     public static List<String> findings(Map<String, String> settings) {
-        List<String> findings = new ArrayList<>();
-        Map<String, String> sound = new LinkedHashMap<>(settings);
+        return inspect(settings).errors();
+    }
+
+    /// @param usable the valid settings, for checks of the files that they name; null if those would be misleading
+    public record Inspection(
+            List<String> errors,
+            List<String> warnings,
+            @Nullable NodeConfig usable) {}
+
+    /// As [#findings], with the warnings.
+    public static Inspection inspect(Map<String, String> settings) {
+        List<String> errors = new ArrayList<>();
+        Map<String, String> valid = new LinkedHashMap<>(settings);
         settings.forEach((name, value) -> {
             try {
-                UnsupportedSettings.refuseWhatIsNotBuilt(
-                        BrokerConfigKeys.SCHEMA.parse(brokerSettings(Map.of(name, value))));
+                UnsupportedSettings.refuseWhatIsNotBuilt(BrokerConfigKeys.SCHEMA.parse(
+                        SortedSettings.of(Map.of(name, value)).ofNode()));
             } catch (ConfigException e) {
-                findings.add(String.valueOf(e.getMessage()));
-                sound.remove(name);
+                errors.add(String.valueOf(e.getMessage()));
+                valid.remove(name);
             }
         });
-        if (sound.keySet().containsAll(structure(settings))) {
+        NodeConfig config = null;
+        if (valid.keySet().containsAll(structure(settings))) {
             try {
-                var _ = new NodeConfig(sound, problem -> findings.add(String.valueOf(problem.getMessage())));
+                config = new NodeConfig(valid, problem -> errors.add(String.valueOf(problem.getMessage())));
             } catch (ConfigException e) {
-                findings.add(String.valueOf(e.getMessage()));
+                errors.add(String.valueOf(e.getMessage()));
             }
         }
-        return findings;
+        boolean usable = config != null
+                && !config.advertisedListeners.isEmpty()
+                && !config.logDirs.isEmpty()
+                && settings.keySet().stream().allMatch(name -> valid.containsKey(name) || !name.contains("ssl."));
+        return new Inspection(
+                errors,
+                ForeignKeys.warnings(config == null ? SortedSettings.of(valid).ignored() : config.ignored),
+                usable ? config : null);
+    }
+
+    /// One warning for each kind of key that is ignored.
+    public List<String> warnings() {
+        return ForeignKeys.warnings(ignored);
     }
 
     /// Settings that others are only judged by if they are right themselves.
     private static List<String> structure(Map<String, String> settings) {
         return settings.keySet().stream()
+                .filter(NodeConfig::knows)
                 .filter(name -> name.equals(ClusterKeys.PROCESS_ROLES.name())
                         || name.contains("listener")
                         || name.startsWith("controller.quorum."))
@@ -307,42 +340,9 @@ public final class NodeConfig {
         }
     }
 
-    private static Map<String, String> brokerSettings(Map<String, String> settings) {
-        Map<String, String> known = new LinkedHashMap<>();
-        settings.forEach((name, value) -> {
-            if (isForPlugin(name)) {
-                // Naming the plug-in is what gets refused.
-                return;
-            }
-            if (name.startsWith(ListenerSettings.PREFIX)) {
-                ListenerSettings.check(name, value);
-                return;
-            }
-            if (name.startsWith("config.providers.")) {
-                throw new ConfigException(
-                        "Configuration " + name + ": " + Reasons.PROVIDERS + " Write the value itself.");
-            }
-            known.put(name, value);
-        });
-        return known;
-    }
-
-    private static boolean isForPlugin(String name) {
-        return name.startsWith("rsm.config.") || name.startsWith("rlmm.config.");
-    }
-
-    private static boolean isUnbuilt(String name) {
-        return name.startsWith("config.providers.");
-    }
-
-    private static Map<String, String> listenerSettings(Map<String, String> settings) {
-        Map<String, String> ofListeners = new LinkedHashMap<>();
-        settings.forEach((name, value) -> {
-            if (name.startsWith(ListenerSettings.PREFIX)) {
-                ofListeners.put(name, value);
-            }
-        });
-        return ofListeners;
+    private static boolean isForZooKeeper(Map<String, String> settings) {
+        return !settings.getOrDefault("zookeeper.connect", "").isBlank()
+                && !settings.containsKey(ClusterKeys.PROCESS_ROLES.name());
     }
 
     private SaslLogins checkedLogins() {
@@ -368,6 +368,11 @@ public final class NodeConfig {
             String name = ListenerSettings.listener(setting);
             if (listeners.stream().noneMatch(listener -> listener.listenerName().equals(name))
                     && !isControllerListener(name)) {
+                if (layout.isMapped(name)) {
+                    // Operators give brokers and controllers the same settings for all listeners.
+                    ignored.put(setting, "settings of a listener that this node does not have.");
+                    continue;
+                }
                 throw new ConfigException("Configuration " + setting + " is about listener " + name
                         + ", which is not in listeners. Remove it, or add the listener.");
             }

@@ -17,7 +17,7 @@ final class Reasons {
 
     static final String NO_HANDOFF = "The event loop that read a request also answers it; see num.network.threads.";
 
-    static final String PLUGIN = "Moldau loads no classes of others into its process.";
+    static final String PLUGIN = "Moldau loads no external classes: plug-ins are not supported.";
 
     static final String FENCED_BY_THEN =
             "A broker whose heartbeats do not arrive, and so do not tell of a failed directory, is fenced before that.";
@@ -40,7 +40,8 @@ final class Reasons {
 
     static final String TXN = "Preparing transactions for an outer coordinator is not built yet.";
 
-    static final String PROVIDERS = "Filling in settings from providers is not built yet.";
+    static final String PREALLOCATION =
+            "Segment files grow as they are written; crash recovery takes a file's size for the end of its records.";
 
     static final String BOUNDED =
             "Requests in progress are bounded for each connection, and by queued.max.request.bytes for the node.";

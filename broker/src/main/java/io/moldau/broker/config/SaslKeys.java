@@ -10,7 +10,7 @@ import java.util.List;
 /// Keys about logging in by SASL, and about delegation tokens.
 public final class SaslKeys {
 
-    private static final String OTHERS_CLASS = "Moldau loads no classes of others into its process.";
+    private static final String OTHERS_CLASS = Reasons.PLUGIN;
     private static final String NO_ASSERTIONS =
             "Nodes get tokens by client credentials or from a file, not by assertions.";
     private static final String TOKENS_BY_LOGIN =

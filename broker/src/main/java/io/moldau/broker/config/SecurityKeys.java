@@ -9,6 +9,11 @@ import java.util.List;
 /// Keys about authentication, authorization and TLS.
 public final class SecurityKeys {
 
+    public static final ConfigKey<List<String>> CONFIG_PROVIDERS = ConfigKey.of("config.providers", ConfigType.list())
+            .defaultTo(List.of())
+            .importance(LOW)
+            .describedAs("Aliases of the config providers that resolve placeholders in static settings.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(AuthorizerKeys.AUTHORIZER_CLASS_NAME),
@@ -24,13 +29,7 @@ public final class SecurityKeys {
                             .importance(LOW)
                             .describedAs("Classes that add security providers to the JVM."),
                     Reasons.PLUGIN),
-            KnownKey.later(
-                            ConfigKey.of("config.providers", ConfigType.list())
-                                    .defaultTo(List.of())
-                                    .importance(LOW)
-                                    .describedAs("Names of providers that fill in values from elsewhere."),
-                            Reasons.PROVIDERS)
-                    .clusterWide());
+            KnownKey.used(CONFIG_PROVIDERS));
 
     private SecurityKeys() {}
 }

@@ -250,7 +250,7 @@ public final class TopicConfigKeys {
             KnownKey.used(MIN_COMPACTION_LAG_MS).clusterWide(),
             KnownKey.used(MIN_INSYNC_REPLICAS).clusterWide(),
             KnownKey.used(DURABILITY).clusterWide(),
-            KnownKey.used(PREALLOCATE).clusterWide(),
+            KnownKey.accepted(PREALLOCATE, Reasons.PREALLOCATION).clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("remote.copy.lag.bytes", ConfigType.longAtLeast(-1L))
                                     .defaultTo(-1L)

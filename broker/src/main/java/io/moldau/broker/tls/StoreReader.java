@@ -261,8 +261,8 @@ public final class StoreReader {
                 } else {
                     KeyStore store = open(from, TlsKeys.TRUSTSTORE_TYPE, bytes, location, password);
                     for (String alias : Collections.list(store.aliases())) {
-                        if (store.isCertificateEntry(alias)
-                                && store.getCertificate(alias) instanceof X509Certificate authority) {
+                        // As in the JDK, the certificate of a key entry is trusted too.
+                        if (store.getCertificate(alias) instanceof X509Certificate authority) {
                             trusted.add(authority);
                         }
                     }

@@ -105,7 +105,7 @@ class NodeConfigTest {
                 "Known without loading is org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "authorizer.class.name",
                 "com.example.Mine");
-        assertRefused("Moldau loads no classes of others", "ssl.engine.factory.class", "com.example.Mine");
+        assertRefused("plug-ins are not supported", "ssl.engine.factory.class", "com.example.Mine");
     }
 
     @Test

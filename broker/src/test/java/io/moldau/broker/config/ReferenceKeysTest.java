@@ -43,6 +43,7 @@ class ReferenceKeysTest {
     private static final Set<String> READ_ONLY_HERE = Set.of(
             "num.network.threads",
             "background.threads",
+            "config.providers",
             "num.recovery.threads.per.data.dir",
             "sasl.enabled.mechanisms",
             "sasl.jaas.config",

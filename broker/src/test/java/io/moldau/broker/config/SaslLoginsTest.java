@@ -206,7 +206,7 @@ class SaslLoginsTest {
                         PLAIN + "username=a password=b;"),
                 mistake(
                         "a login module of others",
-                        List.of(jaas, "com.example.Login", "loads no classes"),
+                        List.of(jaas, "com.example.Login", "plug-ins are not supported"),
                         jaas,
                         "com.example.Login required;"),
                 mistake(
@@ -233,12 +233,12 @@ class SaslLoginsTest {
                         "-"),
                 mistake(
                         "a callback handler of others",
-                        List.of("sasl.server.callback.handler.class=com.example.Users", "loads no classes"),
+                        List.of("sasl.server.callback.handler.class=com.example.Users", "plug-ins are not supported"),
                         "sasl.server.callback.handler.class",
                         "com.example.Users"),
                 mistake(
                         "a login class of others",
-                        List.of("sasl.login.class=com.example.Login", "loads no classes"),
+                        List.of("sasl.login.class=com.example.Login", "plug-ins are not supported"),
                         "sasl.login.class",
                         "com.example.Login"),
                 mistake(
@@ -295,7 +295,7 @@ class SaslLoginsTest {
                         nodesWithTokens("sasl.oauthbearer.token.endpoint.url", "ftp://provider")),
                 mistake(
                         "tokens by a class of others",
-                        List.of("sasl.login.callback.handler.class=com.example.Tokens", "loads no classes"),
+                        List.of("sasl.login.callback.handler.class=com.example.Tokens", "plug-ins are not supported"),
                         nodesWithTokens("sasl.login.callback.handler.class", "com.example.Tokens")),
                 mistake(
                         "SCRAM among controllers",

@@ -2,53 +2,61 @@ package io.moldau.ops;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.config.ConfigSchema;
+import io.moldau.ops.settings.Findings;
+import io.moldau.ops.settings.VariableNames;
+import io.moldau.ops.settings.image.ImageSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Settings that stand in environment variables, as containers are given theirs: `MOLDAU_ADVERTISED_LISTENERS` sets
-/// `advertised.listeners`.
+/// Settings in environment variables: `MOLDAU_ADVERTISED_LISTENERS` sets `advertised.listeners` ([VariableNames]).
 ///
-/// In the name `_` stands for `.`, `__` for `_` and `___` for `-`. A key that begins with `moldau.` may be written
-/// without it: `MOLDAU_CLUSTER_ID` sets `moldau.cluster.id`. A variable that sets nothing is refused, since a
-/// misspelt setting would otherwise be lost in silence. Pure.
+/// A key that begins with `moldau.` may be written without it: `MOLDAU_CLUSTER_ID` sets `moldau.cluster.id`. A variable
+/// that sets nothing is an error, since a misspelt setting would otherwise be lost in silence. Pure.
 final class EnvironmentSettings {
 
     static final String PREFIX = "MOLDAU_";
 
-    /// The launcher's own; they size the process and never reach the settings.
-    static final Set<String> OF_THE_LAUNCHER = Set.of("MOLDAU_HEAP", "MOLDAU_JVM_OPTS");
+    /// Read by the launcher, the logger, the image or the commands, or set by convention.
+    private static final Set<String> NOT_SETTINGS = Set.of(
+            "MOLDAU_HEAP",
+            "MOLDAU_JVM_OPTS",
+            "MOLDAU_LOG_FORMAT",
+            "MOLDAU_LOG_LEVEL",
+            "MOLDAU_HOME",
+            "MOLDAU_VERSION",
+            "MOLDAU_PROFILE",
+            ImageSettings.MARKER);
 
     private static final String OWN_KEYS = "moldau.";
 
-    /// What Kubernetes, and Docker's old links, put into the environment of every neighbour of a service whose name
-    /// begins with `moldau`. Nobody wrote these as settings.
-    private static final Pattern OF_A_SERVICE = Pattern.compile(
-            "MOLDAU_(?:\\w+_)?(?:SERVICE_HOST|SERVICE_PORT(?:_\\w+)?|PORT_\\d+_(?:TCP|UDP|SCTP)(?:_(?:PROTO|PORT|ADDR))?)");
-
-    private static final Pattern SERVICE_PORT = Pattern.compile("MOLDAU_(?:\\w+_)?PORT");
-    private static final Pattern SERVICE_ADDRESS = Pattern.compile("(?:tcp|udp|sctp)://.+");
-
     private EnvironmentSettings() {}
 
-    /// @throws UsageException at a variable that sets no key, naming the nearest one that does, or at two that set one
-    static Map<String, String> of(Map<String, String> environment) {
+    static Map<String, String> of(Map<String, String> environment, Findings findings) {
         var settings = new LinkedHashMap<String, String>();
         var variables = new LinkedHashMap<String, String>();
-        // In order, so that of several mistakes always the same one is told first.
         new TreeMap<>(environment).forEach((variable, value) -> {
-            if (!isMeant(variable, value)) {
+            if (!variable.startsWith(PREFIX)
+                    || NOT_SETTINGS.contains(variable)
+                    || VariableNames.describesService(variable, value)) {
                 return;
             }
-            String key = key(variable);
+            if (variable.equals("MOLDAU_OPTS")) {
+                findings.ignoredVariable(variable, "JVM options belong in MOLDAU_JVM_OPTS.");
+                return;
+            }
+            String named = VariableNames.key(variable.substring(PREFIX.length()));
+            String key = key(named);
+            if (key == null) {
+                findings.error(unknown(variable, named));
+                return;
+            }
             String other = variables.put(key, variable);
             if (other != null) {
-                throw new UsageException("The environment variables " + other + " and " + variable + " both set " + key
+                findings.error("The environment variables " + other + " and " + variable + " both set " + key
                         + ". Remove one of them.");
             }
             settings.put(key, value);
@@ -56,21 +64,16 @@ final class EnvironmentSettings {
         return settings;
     }
 
-    private static boolean isMeant(String variable, String value) {
-        return variable.startsWith(PREFIX)
-                && !OF_THE_LAUNCHER.contains(variable)
-                && !OF_A_SERVICE.matcher(variable).matches()
-                && !(SERVICE_PORT.matcher(variable).matches()
-                        && SERVICE_ADDRESS.matcher(value).matches());
-    }
-
-    private static String key(String variable) {
-        String named = spelt(variable);
+    private static @Nullable String key(String named) {
         for (String key : List.of(named, OWN_KEYS + named)) {
             if (NodeConfig.knows(key)) {
                 return key;
             }
         }
+        return null;
+    }
+
+    private static String unknown(String variable, String named) {
         var names = new LinkedHashMap<String, String>();
         NodeConfig.keyNames().forEach(name -> {
             names.put(name, name);
@@ -78,25 +81,15 @@ final class EnvironmentSettings {
                 names.putIfAbsent(name.substring(OWN_KEYS.length()), name);
             }
         });
-        String nearest = Objects.requireNonNull(ConfigSchema.nearest(named, names.keySet()));
-        throw new UsageException("The environment variable " + variable + " would set " + named
-                + ", which does not exist. The nearest valid name is " + variable(nearest) + ", for "
-                + names.get(nearest) + ".");
-    }
-
-    private static String spelt(String variable) {
-        return variable.substring(PREFIX.length())
-                .toLowerCase(Locale.ROOT)
-                // A dot takes the place of one underline only after longer runs have been spoken for.
-                .replace("___", "-")
-                .replace("__", "\n")
-                .replace('_', '.')
-                .replace('\n', '_');
+        String near = ConfigSchema.near(named, names.keySet());
+        return "The environment variable " + variable + " would set " + named + ", which does not exist. "
+                + (near == null
+                        ? "Remove it."
+                        : "The nearest valid name is " + variable(near) + ", for " + names.get(near) + ".");
     }
 
     /// The variable that sets a key.
     static String variable(String key) {
-        return PREFIX
-                + key.replace("_", "__").replace("-", "___").replace('.', '_').toUpperCase(Locale.ROOT);
+        return PREFIX + VariableNames.variable(key);
     }
 }

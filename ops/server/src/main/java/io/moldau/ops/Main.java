@@ -4,6 +4,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.StartException;
 import io.moldau.common.config.ConfigException;
 import io.moldau.ops.logging.LoggingProvider;
+import io.moldau.ops.settings.Findings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -35,22 +37,45 @@ public final class Main {
     }
 
     private static void start(List<String> words) throws InterruptedException {
+        NodeSettings.Loaded loaded;
         try {
-            var settings = NodeSettings.of(StartArguments.parse(words), System.getenv());
-            var node = AdministeredNode.start(NodeConfig.fromProperties(settings), version());
-            // SIGTERM, SIGINT and System.exit all come by here.
-            Runtime.getRuntime()
-                    .addShutdownHook(Thread.ofPlatform().name("moldau-stop").unstarted(() -> stop(node)));
-            awaitReady(node);
-            System.out.println(Announcement.of(node.node(), node.adminUrl(), version(), NodeSettings.dataOf(settings)));
-            var _ = node.dialItself();
-            // Until a signal ends the process.
-            new CountDownLatch(1).await();
-        } catch (UsageException | ConfigException e) {
+            ProcessOutput.checkSettings();
+            loaded = NodeSettings.load(StartArguments.parse(words), System.getenv(), Path.of("/"));
+        } catch (UsageException e) {
             refuse(Objects.requireNonNullElse(e.getMessage(), e.toString()), WRONG_USE);
-        } catch (StartException e) {
-            refuse(Objects.requireNonNullElse(e.getMessage(), e.toString()), CANNOT_START);
+            return;
         }
+        Findings findings = loaded.findings();
+        try {
+            if (findings.errors().isEmpty()) {
+                run(NodeConfig.fromProperties(loaded.settings()), loaded);
+            }
+        } catch (ConfigException e) {
+            findings.error(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        } catch (StartException e) {
+            refuse(findings.redact(Objects.requireNonNullElse(e.getMessage(), e.toString())), CANNOT_START);
+        }
+        // The full check reads key stores and directories, so a start that succeeds does without it.
+        SettingsCheck check = SettingsCheck.of(loaded);
+        check.warnings().forEach(ProcessOutput::warning);
+        check.errors().forEach(ProcessOutput::error);
+        System.exit(WRONG_USE);
+    }
+
+    /// Returns only by an exception: a signal ends the process.
+    private static void run(NodeConfig config, NodeSettings.Loaded loaded) throws InterruptedException {
+        ProcessOutput.logUncaughtExceptions();
+        SettingsCheck.checkScramUser(config, loaded.findings());
+        loaded.findings().warnings().forEach(ProcessOutput::warning);
+        var node = AdministeredNode.start(config, version());
+        // SIGTERM, SIGINT and System.exit all come by here.
+        Runtime.getRuntime()
+                .addShutdownHook(Thread.ofPlatform().name("moldau-stop").unstarted(() -> stop(node)));
+        awaitReady(node);
+        ProcessOutput.status(
+                Announcement.of(node.node(), node.adminUrl(), version(), NodeSettings.dataOf(loaded.settings())));
+        var _ = node.dialItself();
+        new CountDownLatch(1).await();
     }
 
     private static void awaitReady(AdministeredNode node) throws InterruptedException {
@@ -72,11 +97,11 @@ public final class Main {
 
     private static void stop(AdministeredNode node) {
         node.close();
-        System.out.println("Moldau has stopped.");
+        ProcessOutput.status("Moldau has stopped.");
     }
 
     private static void refuse(String message, int status) {
-        System.err.println("moldau: " + message);
+        ProcessOutput.error(message);
         System.exit(status);
     }
 

@@ -1,76 +1,119 @@
 package io.moldau.ops;
 
+import io.moldau.ops.settings.ConfigProviders;
+import io.moldau.ops.settings.Findings;
+import io.moldau.ops.settings.PropertiesFile;
+import io.moldau.ops.settings.image.ImageSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 
-/// Puts a node's settings together: the file's, over them those of the environment, over these single keys of the
-/// command line, then the data directory.
+/// Puts a node's settings together. Each of these wins over those before it: the file, Kafka's variables (in the
+/// container image), `MOLDAU_` variables, single keys of the command line, `--data`.
 public final class NodeSettings {
 
     private static final String LOG_DIRS = "log.dirs";
-    private static final String JAAS_CONFIG = "sasl.jaas.config";
+    private static final String LOG_DIR = "log.dir";
     private static final Path DEFAULT_DATA = Path.of("data");
+
+    /// The settings with placeholders resolved, and what was found while they were read.
+    public record Loaded(Map<String, String> settings, Findings findings) {
+        @Override
+        public String toString() {
+            return "Loaded[keys=" + settings.keySet() + "]";
+        }
+    }
 
     private NodeSettings() {}
 
     /// What `moldau start` would begin with.
     ///
     /// @param environment the process's variables
-    /// @throws UsageException if the file cannot be read, or a variable sets nothing
+    /// @throws UsageException with all errors, if a file cannot be read, a variable sets nothing or a placeholder
+    ///     cannot be resolved
     public static Map<String, String> of(
             Optional<Path> config, Map<String, String> overrides, Map<String, String> environment) {
         return of(new StartArguments(Optional.empty(), config, overrides), environment);
     }
 
     static Map<String, String> of(StartArguments arguments, Map<String, String> environment) {
+        Loaded loaded = load(arguments, environment, Path.of("/"));
+        if (!loaded.findings().errors().isEmpty()) {
+            throw new UsageException(String.join(" ", loaded.findings().errors()));
+        }
+        return loaded.settings();
+    }
+
+    /// As [#of], but errors are collected and not thrown.
+    public static Loaded load(Optional<Path> config, Map<String, String> overrides, Map<String, String> environment) {
+        return load(new StartArguments(Optional.empty(), config, overrides), environment, Path.of("/"));
+    }
+
+    /// @param root of the file system in which the image looks for mounted files
+    static Loaded load(StartArguments arguments, Map<String, String> environment, Path root) {
+        var findings = new Findings();
+        ImageSettings image =
+                ImageSettings.isImage(environment) ? new ImageSettings(environment, root, findings) : null;
+        Optional<Path> file =
+                image == null ? arguments.config() : arguments.config().or(image::mountedConfig);
         var settings = new LinkedHashMap<String, String>();
-        arguments.config().ifPresent(file -> settings.putAll(read(file)));
-        settings.putAll(EnvironmentSettings.of(environment));
+        file.ifPresent(path -> settings.putAll(read(path, findings)));
+        if (image == null) {
+            ImageSettings.reportIgnored(environment, findings);
+        } else {
+            image.addVariables(settings);
+        }
+        String namedData = settings.getOrDefault(LOG_DIRS, settings.get(LOG_DIR));
+        Map<String, String> own = EnvironmentSettings.of(environment, findings);
+        settings.putAll(own);
         settings.putAll(arguments.overrides());
-        if (!settings.containsKey(JAAS_CONFIG)) {
-            LoginSection.ofThisProcess().ifPresent(modules -> settings.put(JAAS_CONFIG, modules));
+        arguments.data().ifPresent(data -> settings.put(LOG_DIRS, absolute(data, findings)));
+        if (image != null) {
+            if (file.isEmpty() && arguments.overrides().keySet().stream().noneMatch(key -> key.endsWith("listeners"))) {
+                ImageSettings.addDefaultListener(settings);
+            }
+            boolean chosen = arguments.data().isPresent()
+                    || arguments.overrides().containsKey(LOG_DIRS)
+                    || !ImageSettings.isDefaultData(own.get(LOG_DIRS));
+            // The image's MOLDAU_LOG_DIRS wins over a file of the command line, like any variable.
+            boolean ofFile = arguments.config().isPresent()
+                    && !environment.containsKey("KAFKA_LOG_DIRS")
+                    && !environment.containsKey("KAFKA_CFG_LOG_DIRS");
+            image.addData(settings, chosen, ofFile ? null : namedData);
         }
-        arguments.data().ifPresent(data -> settings.put(LOG_DIRS, absolute(data)));
-        if (!settings.containsKey(LOG_DIRS) && !settings.containsKey("log.dir")) {
-            settings.put(LOG_DIRS, absolute(DEFAULT_DATA));
+        if (!settings.containsKey(LOG_DIRS) && !settings.containsKey(LOG_DIR)) {
+            settings.put(LOG_DIRS, absolute(DEFAULT_DATA, findings));
         }
-        return settings;
+        ConfigProviders.resolve(settings, environment, findings);
+        LoginSection.add(settings, image == null ? Optional.empty() : image.jaasFile(), findings);
+        return new Loaded(settings, findings);
     }
 
     /// Where the node keeps what it keeps, by the settings above; for people to read.
     static String dataOf(Map<String, String> settings) {
-        return settings.getOrDefault(LOG_DIRS, settings.getOrDefault("log.dir", ""));
+        return settings.getOrDefault(LOG_DIRS, settings.getOrDefault(LOG_DIR, ""));
     }
 
-    private static String absolute(Path path) {
+    private static String absolute(Path path, Findings findings) {
         String folder = path.toAbsolutePath().normalize().toString();
         if (folder.contains(",")) {
-            throw new UsageException("The data folder " + folder
-                    + " has a comma in its path, which stands between folders in log.dirs; choose another one.");
+            findings.error("The data directory " + folder
+                    + " has a comma in its path, which separates directories in log.dirs; choose another one.");
         }
         return folder;
     }
 
-    private static Map<String, String> read(Path file) {
-        var properties = new Properties();
-        try (var reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (NoSuchFileException e) {
-            throw new UsageException("There is no file " + file + "; --config names a file of broker properties.");
-        } catch (IOException | IllegalArgumentException e) {
-            throw new UsageException("The configuration file " + file + " cannot be read: " + e.getMessage() + ".");
+    private static Map<String, String> read(Path file, Findings findings) {
+        try {
+            return PropertiesFile.read(file);
+        } catch (NoSuchFileException _) {
+            findings.error("There is no file " + file + ". Name a file of broker properties.");
+        } catch (IOException e) {
+            findings.error("The configuration file " + file + " cannot be read: " + e.getMessage() + ".");
         }
-        var settings = new LinkedHashMap<String, String>();
-        properties.stringPropertyNames().stream()
-                .sorted()
-                .forEach(name -> settings.put(name, properties.getProperty(name).strip()));
-        return settings;
+        return Map.of();
     }
 }

@@ -30,7 +30,7 @@ record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, St
             int equals = word.startsWith("--") ? word.indexOf('=') : -1;
             var option = equals < 0 ? word : word.substring(0, equals);
             switch (option) {
-                case "--data", "--config", "-o" -> {
+                case "--data", "--config", "-o", "--override" -> {
                     String value;
                     if (equals >= 0) {
                         value = word.substring(equals + 1);
@@ -42,15 +42,27 @@ record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, St
                     switch (option) {
                         case "--data" -> data = Optional.of(path(option, value));
                         case "--config" -> config = Optional.of(path(option, value));
-                        default -> putOverride(overrides, value);
+                        default -> putOverride(overrides, option, value);
                     }
                 }
-                default ->
-                    throw new UsageException("Unknown option '" + word
-                            + "' for start; it knows --data DIR, --config FILE and -o KEY=VALUE.");
+                default -> {
+                    if (word.startsWith("-")) {
+                        throw new UsageException("Unknown option '" + word
+                                + "' for start; it takes FILE, --data DIR, --config FILE and -o KEY=VALUE.");
+                    }
+                    config = onlyFile(config, path("--config", word));
+                }
             }
         }
         return new StartArguments(data, config, overrides);
+    }
+
+    private static Optional<Path> onlyFile(Optional<Path> earlier, Path file) {
+        if (earlier.isPresent()) {
+            throw new UsageException("start takes one configuration file, and got " + earlier.get()
+                    + " and another argument. Set single keys with -o KEY=VALUE.");
+        }
+        return Optional.of(file);
     }
 
     private static Path path(String option, String value) {
@@ -60,11 +72,11 @@ record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, St
         return Path.of(value);
     }
 
-    private static void putOverride(Map<String, String> overrides, String assignment) {
+    private static void putOverride(Map<String, String> overrides, String option, String assignment) {
         int equals = assignment.indexOf('=');
         if (equals <= 0) {
-            throw new UsageException(
-                    "Option -o needs KEY=VALUE, like -o num.partitions=3, and got '" + assignment + "'.");
+            throw new UsageException("Option " + option + " needs KEY=VALUE, like " + option
+                    + " num.partitions=3, and got '" + assignment + "'.");
         }
         overrides.put(assignment.substring(0, equals).strip(), assignment.substring(equals + 1));
     }

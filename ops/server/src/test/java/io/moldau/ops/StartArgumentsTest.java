@@ -30,6 +30,14 @@ class StartArgumentsTest {
     }
 
     @Test
+    void takesTheArgumentsOfKafkasStartScript() {
+        var arguments = StartArguments.parse(List.of("server.properties", "--override", "a=1", "--override=b=2"));
+
+        assertThat(arguments.config()).contains(Path.of("server.properties"));
+        assertThat(arguments.overrides()).hasSize(2).containsEntry("a", "1").containsEntry("b", "2");
+    }
+
+    @Test
     void nothingGivenIsNothingSet() {
         var arguments = StartArguments.parse(List.of());
 
@@ -41,7 +49,7 @@ class StartArgumentsTest {
     @ParameterizedTest
     @CsvSource({
         "--dta x,   Unknown option '--dta'",
-        "x,         Unknown option 'x'",
+        "x y,       takes one configuration file",
         "--data,    Option --data needs a value",
         "-o novalue, like -o num.partitions=3",
         "-o =3,     like -o num.partitions=3",

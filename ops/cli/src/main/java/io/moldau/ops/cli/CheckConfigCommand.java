@@ -1,16 +1,10 @@
 package io.moldau.ops.cli;
 
-import io.moldau.broker.config.NodeConfig;
-import io.moldau.broker.lifecycle.DirectoryFormats;
-import io.moldau.broker.lifecycle.KafkaDirectories;
-import io.moldau.broker.net.TlsContexts;
-import io.moldau.broker.sasl.kerberos.KerberosMechanism;
-import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.NodeSettings;
-import io.moldau.ops.UsageException;
+import io.moldau.ops.SettingsCheck;
 import io.moldau.ops.report.Words;
+import io.moldau.ops.text.PlainText;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +19,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "check-config",
         description = {
-            "Checks a node's settings as 'moldau start' does, and tells everything that is wrong at once,"
-                    + " those of environment variables (MOLDAU_NUM_PARTITIONS for num.partitions) included.",
+            "Checks a node's settings as 'moldau start' does, and reports all errors and warnings at once."
+                    + " Environment variables (MOLDAU_NUM_PARTITIONS for num.partitions) are included.",
             "",
-            "Nothing is started or written. The exit status is 2 if something is wrong."
+            "Nothing is started or written. The exit status is 2 if there is an error."
         },
         footer = {
             "",
@@ -45,7 +39,10 @@ final class CheckConfigCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "A file of broker properties.")
     private @Nullable Path file;
 
-    @Option(names = "-o", paramLabel = "KEY=VALUE", description = "A key over the file's; may be repeated.")
+    @Option(
+            names = {"-o", "--override"},
+            paramLabel = "KEY=VALUE",
+            description = "Overrides a key of the file; may be repeated.")
     private Map<String, String> overrides = Map.of();
 
     @Option(names = "--json", description = "Print JSON.")
@@ -57,40 +54,25 @@ final class CheckConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Map<String, String> settings;
-        List<String> findings;
-        try {
-            settings = NodeSettings.of(
-                    Optional.ofNullable(file), overrides, context.machine().environment());
-            findings = NodeConfig.findings(settings);
-            if (findings.isEmpty()) {
-                var config = NodeConfig.fromProperties(settings);
-                findings = new ArrayList<>(TlsContexts.findings(config));
-                findings.addAll(KerberosMechanism.findings(config));
-                findings.addAll(DirectoryFormats.findings(new NioLogStorage(), config.dataDirs()));
-                findings.addAll(KafkaDirectories.findings(new NioLogStorage(), config.dataDirs()));
-            }
-        } catch (UsageException e) {
-            settings = Map.of();
-            findings = List.of(String.valueOf(e.getMessage()));
-        }
-        Map<String, String> idle =
-                findings.isEmpty() ? NodeConfig.fromProperties(settings).withoutEffect() : Map.of();
+        var check = SettingsCheck.of(NodeSettings.load(
+                Optional.ofNullable(file), overrides, context.machine().environment()));
+        List<String> findings = check.errors();
         Map<String, Object> value = new LinkedHashMap<>();
         value.put("ok", findings.isEmpty());
         value.put("findings", findings);
-        value.put("withoutEffect", idle);
+        value.put("warnings", check.warnings());
+        value.put("withoutEffect", check.withoutEffect());
         var text = new StringBuilder();
-        findings.forEach(finding -> text.append("wrong: ").append(finding).append('\n'));
-        idle.forEach((key, reason) -> text.append("no effect: ")
-                .append(key)
-                .append(": ")
-                .append(reason)
-                .append('\n'));
+        findings.forEach(
+                error -> text.append("error: ").append(PlainText.line(error)).append('\n'));
+        check.warnings()
+                .forEach(warning ->
+                        text.append("warning: ").append(PlainText.line(warning)).append('\n'));
+        check.withoutEffect().forEach((key, reason) -> text.append("no effect: " + key + ": " + reason + "\n"));
         text.append(
                 findings.isEmpty()
                         ? "A node would start with these settings."
-                        : "A node would not start: " + Words.count(findings.size(), "finding") + ".");
+                        : "A node would not start: " + Words.count(findings.size(), "error") + ".");
         context.print(json, value, text.toString());
         return findings.isEmpty() ? ClusterCommand.DONE : WRONG;
     }

@@ -107,7 +107,7 @@ class NodeCommandsTest {
     void settingsAreCheckedAsAWhole() throws Exception {
         Path file = Files.writeString(folder.resolve("p"), "num.partitions=x\nlog.retention.hour=1\n");
         assertThat(typed.run("check-config " + file)).isEqualTo(2);
-        assertThat(typed.out()).contains("num.partitions", "log.retention.hours", "2 findings");
+        assertThat(typed.out()).contains("num.partitions", "log.retention.hours", "2 errors");
 
         assertThat(typed.run("check-config -o num.partitions=3")).isZero();
         assertThat(typed.out()).isEqualTo("A node would start with these settings.\n");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /// How an event is written: time, level, the logger's last name, the message, and the stack trace of a failure.
-final class LogLine {
+final class LogLine implements LineFormat {
 
     private final DateTimeFormatter time;
 
@@ -18,7 +18,8 @@ final class LogLine {
         time = DateTimeFormatter.ofPattern(pattern, Locale.ROOT).withZone(zone);
     }
 
-    String of(long nowMs, Level level, String logger, String message, @Nullable Throwable failure) {
+    @Override
+    public String of(long nowMs, Level level, String logger, String message, @Nullable Throwable failure) {
         var line = new StringBuilder(128);
         time.formatTo(Instant.ofEpochMilli(nowMs), line);
         line.append(' ')

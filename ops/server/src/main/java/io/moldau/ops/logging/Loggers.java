@@ -27,7 +27,6 @@ public final class Loggers implements ILoggerFactory, LogLevels {
     private static final int SILENT = Level.ERROR.toInt() + 10;
 
     private static final String RESOURCE = "/moldau-log.properties";
-    private static final String PREFIX = "moldau.log.";
     private static final String LEVEL = "level";
 
     private final LevelledLogger.Sink sink;
@@ -59,14 +58,14 @@ public final class Loggers implements ILoggerFactory, LogLevels {
         } catch (IOException e) {
             throw new UncheckedIOException("The log settings " + RESOURCE + " cannot be read", e);
         }
-        System.getProperties().stringPropertyNames().stream()
-                .filter(name -> name.startsWith(PREFIX))
-                .forEach(name -> settings.setProperty(name.substring(PREFIX.length()), System.getProperty(name)));
-        var line = new LogLine(settings.getProperty("time", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX"), ZoneId.systemDefault());
+        settings.putAll(LogOptions.ofProcess().valid());
+        LineFormat line = LogOptions.ofProcess().json()
+                ? new JsonLine()
+                : new LogLine(settings.getProperty("time", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX"), ZoneId.systemDefault());
         return new Loggers(settings, sink(line, new SystemTime(), System.err));
     }
 
-    private static LevelledLogger.Sink sink(LogLine line, Time time, PrintStream out) {
+    private static LevelledLogger.Sink sink(LineFormat line, Time time, PrintStream out) {
         return (level, logger, message, failure) ->
                 out.println(line.of(time.milliseconds(), level, logger, message, failure));
     }

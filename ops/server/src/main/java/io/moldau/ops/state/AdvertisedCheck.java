@@ -21,6 +21,9 @@ public final class AdvertisedCheck {
         /// Somebody took the connection, and does not speak Kafka.
         record Foreign(String reason) implements Outcome {}
 
+        /// The cluster does not have the SCRAM user with which brokers authenticate.
+        record NoScramUser(String mechanism, String user) implements Outcome {}
+
         /// Somebody answered by TLS whose certificate is not what clients look for.
         record Untrusted(String reason) implements Outcome {}
 
@@ -77,6 +80,13 @@ public final class AdvertisedCheck {
                         where + ", where somebody answers who does not speak Kafka (" + reason
                                 + "): every client fails.",
                         settings + ", or end what listens there.");
+            case Outcome.NoScramUser(String mechanism, String user) ->
+                new Problem(
+                        advertised,
+                        "Brokers authenticate on listener " + advertised.listenerName() + " with " + mechanism + " as "
+                                + user + ", and the cluster has no such user: replication and transactions fail.",
+                        "Create it with 'moldau users add' on another listener, or start a new cluster with"
+                                + " moldau.initial.scram.users=" + mechanism + "=[name=" + user + ",password=...].");
             case Outcome.Untrusted(String reason) ->
                 new Problem(
                         advertised,

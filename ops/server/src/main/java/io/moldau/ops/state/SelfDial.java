@@ -1,6 +1,7 @@
 package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
+import io.moldau.broker.config.SaslLogins;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.peer.Reachability;
@@ -9,6 +10,7 @@ import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.security.ScramHash;
 import io.moldau.ops.state.AdvertisedCheck.Outcome;
 import io.moldau.ops.state.AdvertisedCheck.Problem;
 import io.moldau.wire.message.DescribeClusterRequestData;
@@ -138,6 +140,13 @@ public final class SelfDial {
         }
         if (node.stopping().getAsBoolean()) {
             return new Outcome.Unreached(reason);
+        }
+        if (endpoint.listenerName().equals(node.config().interBrokerListener())
+                && node.config().logins().atBrokers() instanceof SaslLogins.PeerCredentials.Password own) {
+            ScramHash hash = ScramHash.of(own.mechanism());
+            if (hash != null && node.image().get().security().scram().credential(own.user(), hash.code()) == null) {
+                return new Outcome.NoScramUser(own.mechanism(), own.user());
+            }
         }
         Reachability shown =
                 node.peers().probe(endpoint.host(), endpoint.port(), TIMEOUT_MS).join();

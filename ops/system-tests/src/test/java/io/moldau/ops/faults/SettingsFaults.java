@@ -178,7 +178,7 @@ final class SettingsFaults {
         settings(
                 "login-module-of-others",
                 "a login module that is not Kafka's",
-                List.of("sasl.jaas.config", "com.example.Login is not known", "loads no classes"),
+                List.of("sasl.jaas.config", "com.example.Login is not known", "plug-ins are not supported"),
                 "listeners=SASL_PLAINTEXT://localhost:9092",
                 "inter.broker.listener.name=SASL_PLAINTEXT",
                 "sasl.enabled.mechanisms=PLAIN",

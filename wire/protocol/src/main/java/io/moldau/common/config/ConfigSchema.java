@@ -68,7 +68,7 @@ public final class ConfigSchema {
 
     /// The refusal of a key that is not known.
     public ConfigException unknown(String name) {
-        String nearest = nearest(name);
+        String nearest = near(name, keys.keySet());
         return new ConfigException("Unknown configuration " + name
                 + (nearest == null ? "." : ". The nearest valid name is " + nearest + "."));
     }
@@ -92,6 +92,13 @@ public final class ConfigSchema {
             }
         }
         return best;
+    }
+
+    /// The nearest name if it is near enough for a typo, else null.
+    public static @Nullable String near(String name, Iterable<String> names) {
+        String nearest = nearest(name, names);
+        int allowed = name.length() < 8 ? 1 : Math.clamp(name.length() / 6, 2, 4);
+        return nearest != null && distance(name, nearest, allowed + 1) <= allowed ? nearest : null;
     }
 
     /// Levenshtein's distance, or `bound` if it is not below that.
