@@ -14,6 +14,7 @@ import io.moldau.broker.component.storage.SpaceWatches;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.events.MetadataChangeLog;
 import io.moldau.broker.lifecycle.DirectoryStamps;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.PositionWriter;
@@ -114,6 +115,7 @@ public final class NodeAssembly {
         all.addAll(role.on(loop, position));
         all.addAll(publishers.of(Phase.SETTINGS));
         all.add(node.cache().notifier());
+        all.add(new MetadataChangeLog(node.eventLog(MetadataChangeLog.class), node.time()));
         all.addAll(publishers.of(Phase.OBSERVERS));
 
         Path metadataDirectory = node.config().metadataLogDir().toAbsolutePath().normalize();

@@ -100,7 +100,6 @@ record Scenario(
             4_096,
             GroupCoordinatorConfig.DEFAULTS.offsetsRetentionMs(),
             GroupCoordinatorConfig.DEFAULTS.offsetsRetentionCheckIntervalMs(),
-            GroupCoordinatorConfig.DEFAULTS.offsetCommitTimeoutMs(),
             GroupCoordinatorConfig.DEFAULTS.maxPendingMembers(),
             GroupCoordinatorConfig.DEFAULTS.consumer(),
             new ShareGroupConfig(100, 2_000));

@@ -2,6 +2,7 @@ package io.moldau.broker.component;
 
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.events.EventLog;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.peer.PartitionClient;
@@ -19,6 +20,7 @@ import io.moldau.common.time.Timer;
 import io.moldau.metadata.image.MetadataImage;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
 
 public record NodeContext(
         NodeConfig config,
@@ -49,6 +51,12 @@ public record NodeContext(
         String listener = interBrokerListener();
         var links = new BrokerLinks(broker -> broker.listener(listener), purpose, platform.brokers(), this::image);
         return new PartitionClient(closings.opened("connections for " + purpose, links), this::image, timeoutMs);
+    }
+
+    /// A rate-limited log at INFO, which reports what it has suppressed when the node stops.
+    public EventLog eventLog(Class<?> logger) {
+        return closings.opened(
+                logger.getSimpleName(), new EventLog(time(), timer(), LoggerFactory.getLogger(logger)::info));
     }
 
     public Time time() {

@@ -127,9 +127,7 @@ public final class ForeignKeys {
         if (BrokerConfigKeys.find(name) != null) {
             return new Verdict.Ignored("only valid as dynamic settings. Use 'moldau configs set broker'.");
         }
-        if (OF_CLIENTS.contains(name)
-                || name.startsWith("producer.") && isOfClients(name)
-                || name.startsWith("consumer.") && isOfClients(name)) {
+        if (OF_CLIENTS.contains(name) || isOfClients(name)) {
             return new Verdict.Ignored("client settings, which have no effect on a broker.");
         }
         if (OBSERVERS.matcher(name).matches()) {
@@ -147,7 +145,8 @@ public final class ForeignKeys {
     }
 
     private static boolean isOfClients(String prefixed) {
-        return OF_CLIENTS.contains(prefixed.substring(prefixed.indexOf('.') + 1));
+        return (prefixed.startsWith("producer.") || prefixed.startsWith("consumer."))
+                && OF_CLIENTS.contains(prefixed.substring(prefixed.indexOf('.') + 1));
     }
 
     /// The key that a name is a slip for: a few wrong characters, other separators, or a first or last word left out.

@@ -181,9 +181,11 @@ public final class GroupConfigKeys {
             KnownKey.used(SHARE_SESSION_TIMEOUT_MS).clusterWide(),
             KnownKey.used(STREAMS_ACCEPTABLE_RECOVERY_LAG).clusterWide(),
             KnownKey.used(STREAMS_ASSIGNMENT_INTERVAL_MS).clusterWide(),
-            KnownKey.used(ConfigKey.of("streams.assignor.name", ConfigType.string())
-                            .standInFor("group.streams.assignors")
-                            .describedAs("Task assignor of the group; unset for the broker's first."))
+            KnownKey.accepted(
+                            ConfigKey.of("streams.assignor.name", ConfigType.string())
+                                    .standInFor("group.streams.assignors")
+                                    .describedAs("Task assignor of the group; unset for the broker's first."),
+                            Reasons.ONE_ASSIGNOR)
                     .clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("streams.assignor.offload.enable", ConfigType.bool())

@@ -323,9 +323,11 @@ public final class GroupKeys {
                                             "Whether share assignments are computed away from the coordinator's thread."),
                             Reasons.OFFLOAD)
                     .clusterWide(),
-            KnownKey.used(ConfigKey.of("group.share.assignors", ConfigType.listOf("simple"))
-                    .defaultTo(List.of("simple"))
-                    .describedAs("Assignors of share groups.")),
+            KnownKey.accepted(
+                    ConfigKey.of("group.share.assignors", ConfigType.listOf("simple"))
+                            .defaultTo(List.of("simple"))
+                            .describedAs("Assignors of share groups."),
+                    Reasons.ONE_ASSIGNOR),
             KnownKey.used(ConfigKey.of("group.share.delivery.count.limit", ConfigType.intBetween(2, 10))
                     .defaultTo(5)
                     .describedAs("How often a record is delivered to a share group at most.")),
@@ -414,7 +416,7 @@ public final class GroupKeys {
                                             "Whether task assignments are computed away from the coordinator's thread."),
                             Reasons.OFFLOAD)
                     .clusterWide(),
-            KnownKey.used(GROUP_STREAMS_ASSIGNORS),
+            KnownKey.accepted(GROUP_STREAMS_ASSIGNORS, Reasons.ONE_ASSIGNOR),
             KnownKey.used(GROUP_STREAMS_HEARTBEAT_INTERVAL_MS),
             KnownKey.used(ConfigKey.of("group.streams.initial.rebalance.delay.ms", ConfigType.intAtLeast(0))
                     .defaultTo(3000)

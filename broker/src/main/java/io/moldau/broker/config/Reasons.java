@@ -38,6 +38,8 @@ final class Reasons {
 
     static final String WARMUP = "As in Kafka 4.4, tasks move without a copy that warms up first.";
 
+    static final String ONE_ASSIGNOR = "There is only one assignor, and no other name is accepted.";
+
     static final String TXN = "Preparing transactions for an outer coordinator is not built yet.";
 
     static final String PREALLOCATION =

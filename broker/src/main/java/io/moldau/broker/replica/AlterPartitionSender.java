@@ -185,7 +185,7 @@ public final class AlterPartitionSender implements IsrProposals {
         Errors error = Errors.forCode((short) state.getErrorCode());
         switch (error) {
             case NONE -> {
-                LOG.info(
+                LOG.debug(
                         "ISR changed partition={} isr={} leaderEpoch={} partitionEpoch={}",
                         partition.topicPartition(),
                         state.getIsrList(),
@@ -212,7 +212,7 @@ public final class AlterPartitionSender implements IsrProposals {
                     UNKNOWN_TOPIC_ID,
                     UNKNOWN_TOPIC_OR_PARTITION,
                     INVALID_REQUEST -> {
-                LOG.info(
+                LOG.debug(
                         "ISR not changed, newer metadata will come partition={} wanted={} error={}",
                         partition.topicPartition(),
                         proposal.brokerIds(),

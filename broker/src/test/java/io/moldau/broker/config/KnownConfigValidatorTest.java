@@ -51,6 +51,8 @@ class KnownConfigValidatorTest {
         assertFine(one, "log.retention.ms", "1000");
         assertRefused(one, "log.dirs", "/x", Errors.INVALID_REQUEST, "A running node cannot change [log.dirs]");
         assertRefused(all, "log.retention.ms", "x", Errors.INVALID_REQUEST, "must be a number");
+        assertRefused(one, "config.providers", "file", Errors.INVALID_REQUEST, "cannot change");
+        assertRefused(one, "config.providers.file.class", "a.B", Errors.INVALID_CONFIG, "Unknown configuration");
         String keys = "listener.name.ssl.ssl.keystore.location";
         assertFine(one, keys, "/x");
         assertRefused(all, keys, "/x", Errors.INVALID_REQUEST, "Name one broker");

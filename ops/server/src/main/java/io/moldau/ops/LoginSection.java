@@ -66,7 +66,7 @@ final class LoginSection {
     }
 
     static String text(AppConfigurationEntry entry) {
-        String flag = entry.getControlFlag() == LoginModuleControlFlag.REQUIRED ? "required" : "optional";
+        String flag = entry.getControlFlag().equals(LoginModuleControlFlag.REQUIRED) ? "required" : "optional";
         return JaasText.entry(entry.getLoginModuleName(), flag, entry.getOptions());
     }
 }

@@ -7,11 +7,15 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import io.moldau.wire.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Changes of this node's log levels (KIP-412). Nobody else is asked: they live in this process and end with it.
 ///
 /// Every change of a request is checked before the first one is made.
 public final class LoggerChanges {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoggerChanges.class);
 
     static final ApiError ONE_BY_ONE = new ApiError(
             Errors.INVALID_REQUEST,
@@ -70,6 +74,10 @@ public final class LoggerChanges {
     }
 
     private void apply(AlterableConfig change) {
+        LOG.info(
+                "Log level changed logger={} to={}",
+                change.name(),
+                change.configOperation() == DELETE ? "(unset)" : change.value());
         if (change.configOperation() == DELETE) {
             levels.unset(change.name());
         } else {

@@ -14,6 +14,7 @@ import io.moldau.broker.coordinator.runtime.RecordDecoder;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 /// What the coordinators of a broker share: their logs and memory, the creation of their topics, and the requests
 /// that brokers send each other for them.
+import io.moldau.broker.events.CoordinatorLoadLog;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicCreator;
 import io.moldau.broker.peer.PeerBrokerRequests;
@@ -39,7 +40,8 @@ public final class CoordinatorBase implements Component {
         this.node = node;
         this.config = node.config();
         this.partitions = partitions;
-        this.metrics = metrics;
+        this.metrics =
+                new CoordinatorLoadLog(metrics, node.eventLog(CoordinatorLoadLog.class), node.time(), node.timer());
         this.topics = new TopicCreator(
                 node.platform().controller(),
                 node.cache(),

@@ -23,6 +23,7 @@ import io.moldau.broker.coordinator.group.ShareGroupCoordinator;
 import io.moldau.broker.coordinator.group.ShareGroupLags;
 import io.moldau.broker.coordinator.log.LeaderEndOffsets;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
+import io.moldau.broker.events.GroupChangeLog;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
@@ -40,8 +41,10 @@ public final class GroupComponent implements Component {
         this.node = node;
         this.base = base;
         NodeConfig config = node.config();
-        var surroundings =
-                new GroupSurroundings(node::image, new DynamicGroupSettings(node.resolver(), node::image), events);
+        var surroundings = new GroupSurroundings(
+                node::image,
+                new DynamicGroupSettings(node.resolver(), node::image),
+                new GroupChangeLog(events, node.eventLog(GroupChangeLog.class)));
         GroupCoordinatorConfig groupConfig = node.settings().groups();
         CoordinatorMemories memories = base.memories();
         CoordinatorRuntime<GroupShard> runtime = new CoordinatorRuntime<>(

@@ -8,6 +8,7 @@ import static io.moldau.broker.coordinator.group.ClassicGroupState.EMPTY;
 import static io.moldau.broker.coordinator.group.ClassicGroupState.PREPARING_REBALANCE;
 import static io.moldau.broker.coordinator.group.ClassicGroupState.STABLE;
 
+import io.moldau.broker.coordinator.group.GroupChange.Departure;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
@@ -92,12 +93,15 @@ final class ClassicGroups {
                 out.answer(reply, joinError(memberId, Errors.UNKNOWN_MEMBER_ID));
                 return;
             }
+            if (groups.find(request.groupId()) == null) {
+                events.changed(request.groupId(), Group.Type.CLASSIC, new GroupChange.Created());
+            }
             groups.makeRoomForClassic(request.groupId(), out);
             group = groups.createClassic(request.groupId(), nowMs);
         }
         int recordsBefore = out.records().size();
         if (!hasRoomFor(group, memberId)) {
-            removeMember(group, memberId, out);
+            removeMember(group, memberId, Departure.GROUP_FULL, out);
             out.answer(reply, joinError(UNKNOWN_MEMBER, Errors.GROUP_MAX_SIZE_REACHED));
         } else if (unknownMember) {
             joinNew(context, request, group, reply, nowMs, out);
@@ -264,7 +268,10 @@ final class ClassicGroups {
         // The member does not know its id until it is answered, so it cannot send heartbeats, and a client that gives
         // up cannot say so either. It is given this long; a client that is still there tries again.
         out.schedule(new GroupTimer.SessionTimeout(group.groupId(), memberId), config.newMemberJoinTimeoutMs());
-        rebalanceOrCompleteJoin(group, nowMs, out);
+        report(
+                group,
+                new GroupChange.Joined(memberId, request.groupInstanceId(), context.clientId(), context.clientHost()));
+        rebalanceOrCompleteJoin(group, RebalanceCause.joined(memberId, request.reason()), nowMs, out);
     }
 
     private void rejoin(
@@ -274,9 +281,11 @@ final class ClassicGroups {
             Reply<JoinGroupResponseData> reply,
             long nowMs,
             CoordinatorResult.Builder out) {
+        String reason =
+                member.matches(request.protocols()) ? "leader rejoined" : "subscription or member metadata changed";
         group.update(member, List.copyOf(request.protocols()), rebalanceTimeoutMs(request), request.sessionTimeoutMs());
         group.awaitJoin(member, reply, out);
-        rebalanceOrCompleteJoin(group, nowMs, out);
+        rebalanceOrCompleteJoin(group, new RebalanceCause(reason, member.memberId(), request.reason()), nowMs, out);
     }
 
     /// A static member is back without its id (KIP-345). In a stable group it takes over its assignment under a new id,
@@ -292,6 +301,9 @@ final class ClassicGroups {
             long nowMs,
             CoordinatorResult.Builder out) {
         var leaderBefore = group.leaderId();
+        var cause = RebalanceCause.left(newMemberId, Departure.REPLACED, request.reason());
+        report(group, new GroupChange.Left(oldMemberId, Departure.REPLACED));
+        report(group, new GroupChange.Joined(newMemberId, instanceId, context.clientId(), context.clientHost()));
         var member = group.replaceStatic(instanceId, oldMemberId, newMemberId, out);
         out.cancel(new GroupTimer.SessionTimeout(group.groupId(), oldMemberId));
         keepAlive(group, member, out);
@@ -303,7 +315,7 @@ final class ClassicGroups {
         switch (group.state()) {
             case STABLE -> {
                 if (!group.selectProtocol().equals(group.protocolName())) {
-                    rebalanceOrCompleteJoin(group, nowMs, out);
+                    rebalanceOrCompleteJoin(group, cause, nowMs, out);
                     return;
                 }
                 int generation = group.generationId();
@@ -360,7 +372,7 @@ final class ClassicGroups {
                         });
             }
             // The leader may have been told the old id already, and its assignment would miss the new one.
-            case COMPLETING_REBALANCE -> prepareRebalance(group, nowMs, out);
+            case COMPLETING_REBALANCE -> prepareRebalance(group, cause, nowMs, out);
             case PREPARING_REBALANCE -> completeJoinIfAllJoined(group, nowMs, out);
             case EMPTY, DEAD ->
                 throw new IllegalStateException(
@@ -370,9 +382,14 @@ final class ClassicGroups {
 
     // ---- rebalance ----
 
-    private void rebalanceOrCompleteJoin(ClassicGroup group, long nowMs, CoordinatorResult.Builder out) {
+    private void report(ClassicGroup group, GroupChange change) {
+        events.changed(group.groupId(), Group.Type.CLASSIC, change);
+    }
+
+    private void rebalanceOrCompleteJoin(
+            ClassicGroup group, RebalanceCause cause, long nowMs, CoordinatorResult.Builder out) {
         if (group.canRebalance()) {
-            prepareRebalance(group, nowMs, out);
+            prepareRebalance(group, cause, nowMs, out);
         } else {
             completeJoinIfAllJoined(group, nowMs, out);
         }
@@ -385,7 +402,8 @@ final class ClassicGroups {
         }
     }
 
-    void prepareRebalance(ClassicGroup group, long nowMs, CoordinatorResult.Builder out) {
+    void prepareRebalance(ClassicGroup group, RebalanceCause cause, long nowMs, CoordinatorResult.Builder out) {
+        report(group, cause.started(group.generationId() + 1));
         if (group.is(COMPLETING_REBALANCE)) {
             failSyncs(group, Errors.REBALANCE_IN_PROGRESS, out);
         }
@@ -434,7 +452,7 @@ final class ClassicGroups {
         out.cancel(new GroupTimer.JoinBarrier(group.groupId()));
         for (var member : List.copyOf(group.members())) {
             if (!member.isAwaitingJoin() && !member.isStatic()) {
-                removeMember(group, member.memberId(), out);
+                removeMember(group, member.memberId(), Departure.REBALANCE_TIMEOUT, out);
             }
         }
         if (group.size() > 0 && !group.electJoinedLeader()) {
@@ -465,9 +483,9 @@ final class ClassicGroups {
             return;
         }
         for (var memberId : List.copyOf(group.pendingSyncMembers())) {
-            removeMember(group, memberId, out);
+            removeMember(group, memberId, Departure.REBALANCE_TIMEOUT, out);
         }
-        prepareRebalance(group, nowMs, out);
+        prepareRebalance(group, RebalanceCause.left(null, Departure.REBALANCE_TIMEOUT, null), nowMs, out);
     }
 
     void onSessionTimeout(GroupTimer.SessionTimeout timer, long nowMs, CoordinatorResult.Builder out) {
@@ -480,25 +498,26 @@ final class ClassicGroups {
             completeJoinIfAllJoined(group, nowMs, out);
         } else if (group.has(timer.memberId())
                 && !group.member(timer.memberId()).isExcusedFromHeartbeat()) {
-            removeMember(group, timer.memberId(), out);
-            afterRemoval(group, nowMs, out);
+            removeMember(group, timer.memberId(), Departure.SESSION_TIMEOUT, out);
+            afterRemoval(group, RebalanceCause.left(timer.memberId(), Departure.SESSION_TIMEOUT, null), nowMs, out);
         }
     }
 
     /// Answers whoever waits on behalf of the member, and removes it.
-    private void removeMember(ClassicGroup group, String memberId, CoordinatorResult.Builder out) {
+    private void removeMember(ClassicGroup group, String memberId, Departure why, CoordinatorResult.Builder out) {
         out.cancel(new GroupTimer.SessionTimeout(group.groupId(), memberId));
         if (group.has(memberId)) {
             var member = group.member(memberId);
             group.answerJoin(member, joinError(UNKNOWN_MEMBER, Errors.UNKNOWN_MEMBER_ID), out);
             group.answerSync(member, syncError(Errors.UNKNOWN_MEMBER_ID), out);
+            report(group, new GroupChange.Left(memberId, why));
         }
         group.remove(memberId);
     }
 
-    private void afterRemoval(ClassicGroup group, long nowMs, CoordinatorResult.Builder out) {
+    private void afterRemoval(ClassicGroup group, RebalanceCause cause, long nowMs, CoordinatorResult.Builder out) {
         switch (group.state()) {
-            case STABLE, COMPLETING_REBALANCE -> rebalanceOrCompleteJoin(group, nowMs, out);
+            case STABLE, COMPLETING_REBALANCE -> rebalanceOrCompleteJoin(group, cause, nowMs, out);
             case PREPARING_REBALANCE -> completeJoinIfAllJoined(group, nowMs, out);
             case EMPTY, DEAD -> {}
         }
@@ -589,6 +608,7 @@ final class ClassicGroups {
                     }
                     group.transitionTo(STABLE, nowMs);
                     events.rebalance(Group.Type.CLASSIC);
+                    report(group, new GroupChange.Assigned(generation, group.size()));
                     for (var member : group.members()) {
                         if (group.answerSync(member, syncResponse(group, member), rest)) {
                             keepAlive(group, member, rest);
@@ -603,7 +623,7 @@ final class ClassicGroups {
                 var rest = new CoordinatorResult.Builder();
                 if (isCurrent()) {
                     failSyncs(group, storeError(error), rest);
-                    rebalanceOrCompleteJoin(group, nowMs, rest);
+                    rebalanceOrCompleteJoin(group, RebalanceCause.of("assignment not stored: " + error), nowMs, rest);
                 }
                 return rest.build();
             }
@@ -692,17 +712,20 @@ final class ClassicGroups {
             return;
         }
         var responses = new ArrayList<MemberResponse>();
-        boolean anybodyLeft = false;
+        RebalanceCause cause = null;
         for (var leaving : request.members()) {
             var error = group == null ? Errors.UNKNOWN_MEMBER_ID : leave(group, leaving, out);
-            anybodyLeft |= error == Errors.NONE;
+            if (error == Errors.NONE) {
+                cause = RebalanceCause.left(
+                        leaving.memberId().isEmpty() ? null : leaving.memberId(), Departure.LEFT, leaving.reason());
+            }
             responses.add(new MemberResponse()
                     .setMemberId(leaving.memberId())
                     .setGroupInstanceId(leaving.groupInstanceId())
                     .setErrorCode(error.code()));
         }
-        if (anybodyLeft && group != null) {
-            afterRemoval(group, nowMs, out);
+        if (cause != null && group != null) {
+            afterRemoval(group, cause, nowMs, out);
         }
         out.then(Completion.answer(
                 reply, new LeaveGroupResponseData().setMembers(responses), error -> leaveError(storeError(error))));
@@ -716,7 +739,7 @@ final class ClassicGroups {
             if (memberId == null) {
                 return Errors.UNKNOWN_MEMBER_ID;
             }
-            removeMember(group, memberId, out);
+            removeMember(group, memberId, Departure.LEFT, out);
             return Errors.NONE;
         }
         if (!group.isPending(leaving.memberId())) {
@@ -726,7 +749,7 @@ final class ClassicGroups {
                 return refused.error();
             }
         }
-        removeMember(group, leaving.memberId(), out);
+        removeMember(group, leaving.memberId(), Departure.LEFT, out);
         return Errors.NONE;
     }
 
@@ -743,7 +766,7 @@ final class ClassicGroups {
                     keepAlive(group, member, out);
                 }
                 if (group.size() > config.maxGroupSize()) {
-                    prepareRebalance(group, nowMs, out);
+                    prepareRebalance(group, RebalanceCause.of("group exceeds group.max.size"), nowMs, out);
                 }
             }
         }

@@ -10,7 +10,6 @@ package io.moldau.broker.coordinator.group;
 /// @param offsetMetadataMaxBytes `offset.metadata.max.bytes`
 /// @param offsetsRetentionMs `offsets.retention.minutes`
 /// @param offsetsRetentionCheckIntervalMs `offsets.retention.check.interval.ms`
-/// @param offsetCommitTimeoutMs `offsets.commit.timeout.ms`
 /// @param maxPendingMembers how many handed-out member ids of one group may be unused at a time, a bound of ours
 /// @param consumer for groups of the consumer protocol
 /// @param share for share groups
@@ -23,7 +22,6 @@ public record GroupCoordinatorConfig(
         int offsetMetadataMaxBytes,
         long offsetsRetentionMs,
         long offsetsRetentionCheckIntervalMs,
-        int offsetCommitTimeoutMs,
         int maxPendingMembers,
         ConsumerGroupConfig consumer,
         ShareGroupConfig share) {
@@ -37,7 +35,6 @@ public record GroupCoordinatorConfig(
             4_096,
             7L * 24 * 60 * 60_000,
             600_000L,
-            5_000,
             10_000,
             ConsumerGroupConfig.DEFAULTS,
             ShareGroupConfig.DEFAULTS);
@@ -52,7 +49,6 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 share);
@@ -68,7 +64,6 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 share);
@@ -84,7 +79,6 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 value,
                 share);
@@ -100,7 +94,6 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
-                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 value);

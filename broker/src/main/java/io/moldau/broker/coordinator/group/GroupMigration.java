@@ -178,7 +178,7 @@ final class GroupMigration {
         var gone = new HashSet<String>();
         leaving.forEach(member -> gone.add(member.id()));
         var converted = downgrade(group, group, gone, nowMs, out);
-        classic.prepareRebalance(converted, nowMs, out);
+        classic.prepareRebalance(converted, RebalanceCause.of("converted to the classic protocol"), nowMs, out);
     }
 
     /// A group whose last member of the consumer protocol, a static one, came back in the classic protocol.
@@ -190,7 +190,7 @@ final class GroupMigration {
             ConsumerGroup before, ConsumerGroup after, boolean rebalance, long nowMs, CoordinatorResult.Builder out) {
         var converted = downgrade(before, after, Set.of(), nowMs, out);
         if (rebalance) {
-            classic.prepareRebalance(converted, nowMs, out);
+            classic.prepareRebalance(converted, RebalanceCause.of("converted to the classic protocol"), nowMs, out);
         }
         return converted;
     }

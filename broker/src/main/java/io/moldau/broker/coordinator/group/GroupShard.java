@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.group;
 import static io.moldau.broker.coordinator.group.ClassicGroupMember.joinError;
 import static io.moldau.broker.coordinator.group.ClassicGroupMember.syncError;
 
+import io.moldau.broker.coordinator.group.GroupChange.Departure;
 import io.moldau.broker.coordinator.group.consumer.ResolvedRegex;
 import io.moldau.broker.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentKey;
 import io.moldau.broker.coordinator.group.generated.ConsumerGroupMemberMetadataKey;
@@ -91,6 +92,7 @@ public final class GroupShard implements CoordinatorShard {
     private final GroupDescriber describer;
     private final StreamsGroupDescriber streamsDescriber;
     private final CommittedOffsets offsets;
+    private final PlannedChanges changes;
 
     public GroupShard(GroupCoordinatorConfig config, RandomGenerator random, GroupSurroundings surroundings) {
         this(config, random, surroundings, CoordinatorMemory.unlimited(), CoordinatorMemory.unlimited());
@@ -107,6 +109,7 @@ public final class GroupShard implements CoordinatorShard {
         this.config = config;
         this.surroundings = surroundings;
         this.groups = new GroupTable(timeline, admission);
+        this.changes = new PlannedChanges(groups, surroundings.events());
         this.classic = new ClassicGroups(groups, config, surroundings.events(), random);
         var memory = new ConsumerGroupMemory();
         var planner = new ConsumerGroupPlanner(config.consumer(), surroundings, memory);
@@ -114,7 +117,7 @@ public final class GroupShard implements CoordinatorShard {
         this.consumers =
                 new ConsumerGroups(groups, config.consumer(), surroundings, memory, planner, migration, random);
         this.classicMembers = new ClassicMembers(consumers, config.consumer(), memory, planner, migration, random);
-        this.shares = new ShareOperations(groups, config.share(), surroundings, memory);
+        this.shares = new ShareOperations(groups, config.share(), surroundings, memory, changes);
         this.streams = new StreamsGroups(groups, surroundings);
         this.describer = new GroupDescriber(groups, planner);
         this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
@@ -155,7 +158,7 @@ public final class GroupShard implements CoordinatorShard {
             Reply<JoinGroupResponseData> reply,
             Reply<RegexQuestion> regexes,
             long nowMs) {
-        return planned(reply, (error, text) -> joinError("", error), out -> {
+        return changes.planned(request.groupId(), reply, (error, text) -> joinError("", error), out -> {
             var refused = classic.refusal(request);
             var group = populatedConsumerGroup(request.groupId());
             if (refused == Errors.NONE) {
@@ -217,15 +220,15 @@ public final class GroupShard implements CoordinatorShard {
 
     /// The members in `request.members()`, whatever the version.
     CoordinatorResult leave(LeaveGroupRequestData request, Reply<LeaveGroupResponseData> reply, long nowMs) {
-        var out = new CoordinatorResult.Builder();
-        var group = populatedConsumerGroup(request.groupId());
-        if (group == null) {
-            admission.changed(request.groupId());
-            classic.leave(request, reply, nowMs, out);
-        } else {
-            classicMembers.leave(group, request, reply, nowMs, out);
-        }
-        return out.build();
+        return changes.of(request.groupId(), Departure.LEFT, out -> {
+            var group = populatedConsumerGroup(request.groupId());
+            if (group == null) {
+                admission.changed(request.groupId());
+                classic.leave(request, reply, nowMs, out);
+            } else {
+                classicMembers.leave(group, request, reply, nowMs, out);
+            }
+        });
     }
 
     /// @param regexes where expressions are looked up
@@ -235,7 +238,7 @@ public final class GroupShard implements CoordinatorShard {
             Reply<ConsumerGroupHeartbeatResponseData> reply,
             Reply<RegexQuestion> regexes,
             long nowMs) {
-        return planned(reply, ConsumerGroups::error, out -> {
+        return changes.planned(request.groupId(), reply, ConsumerGroups::error, out -> {
             boolean subscribes = request.subscribedTopicNames() != null
                     || request.subscribedTopicRegex() != null
                     || request.rackId() != null;
@@ -249,7 +252,7 @@ public final class GroupShard implements CoordinatorShard {
             StreamsGroupHeartbeatRequestData request,
             Reply<StreamsHeartbeat> reply,
             long nowMs) {
-        return planned(reply, StreamsHeartbeat::error, out -> {
+        return changes.planned(request.groupId(), reply, StreamsHeartbeat::error, out -> {
             boolean offsets = request.taskOffsets() != null || request.taskEndOffsets() != null;
             admission.admitHeartbeat(
                     groups.find(request.groupId()),
@@ -277,9 +280,7 @@ public final class GroupShard implements CoordinatorShard {
 
     /// The topics that a group's expressions stand for have been looked up.
     CoordinatorResult onRegexesResolved(String groupId, Map<String, ResolvedRegex> answers) {
-        var out = new CoordinatorResult.Builder();
-        consumers.onRegexesResolved(groupId, answers, out);
-        return out.build();
+        return changes.of(groupId, Departure.LEFT, out -> consumers.onRegexesResolved(groupId, answers, out));
     }
 
     /// Topics of these names came, went, grew or moved.
@@ -299,16 +300,27 @@ public final class GroupShard implements CoordinatorShard {
 
     CoordinatorResult commitOffsets(
             MemberContext context, OffsetCommitRequestData request, Reply<OffsetCommitResponseData> reply, long nowMs) {
-        var out = new CoordinatorResult.Builder();
-        offsets.commit(context, request, false, reply, nowMs, out);
-        return out.build();
+        return commit(context, request, false, reply, nowMs);
     }
 
     /// To be run in the transaction's own batch.
     CoordinatorResult commitTransactionalOffsets(
             MemberContext context, OffsetCommitRequestData request, Reply<OffsetCommitResponseData> reply, long nowMs) {
+        return commit(context, request, true, reply, nowMs);
+    }
+
+    private CoordinatorResult commit(
+            MemberContext context,
+            OffsetCommitRequestData request,
+            boolean transactional,
+            Reply<OffsetCommitResponseData> reply,
+            long nowMs) {
         var out = new CoordinatorResult.Builder();
-        offsets.commit(context, request, true, reply, nowMs, out);
+        boolean isNew = groups.find(request.groupId()) == null;
+        offsets.commit(context, request, transactional, reply, nowMs, out);
+        if (isNew && !out.records().isEmpty()) {
+            surroundings.events().changed(request.groupId(), Group.Type.CLASSIC, new GroupChange.Created());
+        }
         return out.build();
     }
 
@@ -376,7 +388,7 @@ public final class GroupShard implements CoordinatorShard {
         }
         // The offsets came in many batches and may not fit into one. A deletion that fails half-way can be repeated.
         offsets.deleteAll(groupId, out.splittable());
-        writeTombstones(groupId, out);
+        writeTombstones(groupId, "delete request", out);
         return out.then(Completion.answer(
                         reply,
                         deleteResult(groupId, Errors.NONE),
@@ -395,7 +407,8 @@ public final class GroupShard implements CoordinatorShard {
         return isEmpty ? Errors.NONE : Errors.NON_EMPTY_GROUP;
     }
 
-    private void writeTombstones(String groupId, CoordinatorResult.Builder out) {
+    private void writeTombstones(String groupId, String reason, CoordinatorResult.Builder out) {
+        changes.deleted(groupId, reason);
         if (groups.find(groupId) instanceof RecordedGroup<?> group) {
             group.tombstones().forEach(out::write);
         } else {
@@ -422,7 +435,10 @@ public final class GroupShard implements CoordinatorShard {
         if (!(event instanceof GroupTimer timer)) {
             throw Invariant.unreachable("a group shard does not know the timer " + event);
         }
-        var out = new CoordinatorResult.Builder();
+        return changes.of(timer, out -> onTimer(timer, nowMs, out));
+    }
+
+    private void onTimer(GroupTimer timer, long nowMs, CoordinatorResult.Builder out) {
         switch (timer) {
             case GroupTimer.SessionTimeout session -> {
                 admission.changed(session.groupId());
@@ -458,7 +474,6 @@ public final class GroupShard implements CoordinatorShard {
             case GroupTimer.RemoveOrphans() -> offsets.removeOrphans(surroundings::topicId, out.splittable());
             case GroupTimer.Cleanup() -> cleanUp(nowMs, out);
         }
-        return out.build();
     }
 
     private void cleanUp(long nowMs, CoordinatorResult.Builder out) {
@@ -468,7 +483,7 @@ public final class GroupShard implements CoordinatorShard {
             // What a share group has read is kept elsewhere, for as long as it is not deleted.
             boolean nothingLeft = group.commitsOffsets() && offsets.expire(group, nowMs, out);
             if (nothingLeft && group.isUnused()) {
-                writeTombstones(group.groupId(), out);
+                writeTombstones(group.groupId(), "no members and no offsets", out);
             }
         }
         offsets.compact();

@@ -24,9 +24,15 @@ final class ShareOperations {
     private final GroupTable groups;
     private final ShareGroups members;
     private final ShareOffsets offsets;
+    private final PlannedChanges changes;
 
     ShareOperations(
-            GroupTable groups, ShareGroupConfig config, GroupSurroundings surroundings, ConsumerGroupMemory memory) {
+            GroupTable groups,
+            ShareGroupConfig config,
+            GroupSurroundings surroundings,
+            ConsumerGroupMemory memory,
+            PlannedChanges changes) {
+        this.changes = changes;
         this.groups = groups;
         this.members = new ShareGroups(groups, config, surroundings, memory);
         this.offsets = new ShareOffsets(groups, surroundings);
@@ -43,7 +49,7 @@ final class ShareOperations {
             Reply<ShareGroupHeartbeatResponseData> reply,
             Reply<InitializeShareGroupStateRequestData> founder,
             long nowMs) {
-        return GroupShard.planned(reply, ShareGroups::error, out -> {
+        return changes.planned(request.groupId(), reply, ShareGroups::error, out -> {
             boolean subscribes = request.subscribedTopicNames() != null || request.rackId() != null;
             groups.admission()
                     .admitHeartbeat(groups.find(request.groupId()), request.memberEpoch(), subscribes, request);
@@ -69,8 +75,11 @@ final class ShareOperations {
     CoordinatorResult alterOffsets(
             AlterShareGroupOffsetsRequestData request,
             Reply<Plan<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateRequestData>> reply) {
-        return GroupShard.planned(
-                reply, (error, text) -> new Plan<>(ShareOffsets.alterError(error, text), null), out -> {
+        return changes.planned(
+                request.groupId(),
+                reply,
+                (error, text) -> new Plan<>(ShareOffsets.alterError(error, text), null),
+                out -> {
                     groups.admission().admit(groups.find(request.groupId()), GroupWeights.ofRequest(request));
                     offsets.alter(request, reply, out);
                 });

@@ -621,14 +621,12 @@ final class ShardRunner<S extends CoordinatorShard> {
         }
         status = Status.ACTIVE;
         long nanos = services.time().nanoseconds() - startedNanos;
-        // An empty shard is no news: a new node has fifty of them.
-        LOG.atLevel(replayed == 0 ? Level.DEBUG : Level.INFO)
-                .log(
-                        "Coordinator loaded: partition={} leaderEpoch={} records={} ms={}",
-                        partition,
-                        leaderEpoch,
-                        replayed,
-                        nanos / 1_000_000);
+        LOG.debug(
+                "Coordinator loaded: partition={} leaderEpoch={} records={} ms={}",
+                partition,
+                leaderEpoch,
+                replayed,
+                nanos / 1_000_000);
         services.metrics().shardLoaded(partition, replayed, nanos);
         begin();
         carryOut(shard.onLoaded(services.time().milliseconds()));

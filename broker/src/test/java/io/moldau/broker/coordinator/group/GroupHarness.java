@@ -7,9 +7,12 @@ import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Effect;
 import io.moldau.broker.coordinator.runtime.TimerEvent;
+import io.moldau.broker.events.EventLog;
+import io.moldau.broker.events.GroupChangeLog;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -18,6 +21,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
 import io.moldau.wire.message.ConsumerGroupHeartbeatResponseData;
 import io.moldau.wire.message.DeleteGroupsResponseData.DeletableGroupResult;
@@ -120,6 +124,7 @@ final class GroupHarness {
     private boolean holding;
     private @Nullable Errors refusal;
     private final List<Group.Type> rebalances = new ArrayList<>();
+    private final List<String> changes = new ArrayList<>();
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private final Map<Object, Armed> timers = new LinkedHashMap<>();
@@ -137,10 +142,13 @@ final class GroupHarness {
     GroupHarness(GroupCoordinatorConfig config, long seed, int assignmentIntervalMs) {
         this.config = config;
         this.random = new SplittableRandom(seed);
+        var time = new MockTime();
         this.surroundings = new GroupSurroundings(
                 () -> image,
                 new Settings(GroupSettings.fixed(CONSUMER_SESSION_MS, CONSUMER_HEARTBEAT_MS, assignmentIntervalMs)),
-                rebalances::add);
+                new GroupChangeLog(
+                        rebalances::add,
+                        new EventLog(time, new HashedWheelTimer(time.nanoseconds(), () -> {}), changes::add)));
         this.shard = new GroupShard(config, random.split(), surroundings);
         shard.timeline().writeAt(sequence);
     }
@@ -155,6 +163,11 @@ final class GroupHarness {
     /// Of which kind the groups were that divided their partitions anew, in order.
     List<Group.Type> rebalances() {
         return rebalances;
+    }
+
+    /// The lines that the node would log.
+    List<String> changes() {
+        return changes;
     }
 
     GroupShard shard() {

@@ -11,6 +11,7 @@ import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -61,6 +62,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Runnable onClosed;
 
     private final VotersListener onVotersChanged;
+    private volatile List<Integer> loggedVoters = List.of();
     private final AtomicLong appliedBytes = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean closing;
@@ -274,6 +276,15 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto newRaftConfiguration) {
+        // Ratis repeats the voters in every term, and lists the old ones too while they change.
+        List<Integer> voters = newRaftConfiguration.getPeersList().stream()
+                .map(peer -> Voter.nodeId(peer.getId().toStringUtf8()))
+                .sorted()
+                .toList();
+        if (newRaftConfiguration.getOldPeersCount() == 0 && !voters.equals(loggedVoters)) {
+            loggedVoters = voters;
+            LOG.info("Metadata quorum voters changed voters={} offset={}", voters, index);
+        }
         onVotersChanged.changed(term, index, newRaftConfiguration);
     }
 
@@ -281,8 +292,9 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyLeaderChanged(RaftGroupMemberId groupMemberId, RaftPeerId newLeader) {
         int leaderId = newLeader == null ? -1 : Voter.nodeId(newLeader.toString());
         RaftServer.Division current = division;
-        metrics.leaderChanged(
-                leaderId, current == null ? 0 : (int) current.getInfo().getCurrentTerm());
+        int epoch = current == null ? 0 : (int) current.getInfo().getCurrentTerm();
+        LOG.info("Metadata quorum leader changed leader={} epoch={}", leaderId < 0 ? "none" : leaderId, epoch);
+        metrics.leaderChanged(leaderId, epoch);
         listener.onLeaderChanged(leaderId);
         onLeaderChanged.run();
     }

@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import java.security.SecureRandom;
@@ -65,6 +66,9 @@ class ModuleRulesTest {
             "io.moldau.common.time.SystemTime",
             // The real disk, clock and source of chance of a node, in one place.
             "io.moldau.broker.NodeServices");
+
+    @ArchTest
+    static final ArchTests SETTINGS_HAVE_AN_EFFECT = ArchTests.in(SettingRules.class);
 
     @ArchTest
     static final ArchRule WIRE_SEES_NONE_OF_OURS = noClasses()

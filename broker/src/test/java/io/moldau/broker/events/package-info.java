@@ -1,0 +1,4 @@
+@NullMarked
+package io.moldau.broker.events;
+
+import org.jspecify.annotations.NullMarked;
