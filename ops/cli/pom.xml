@@ -15,6 +15,7 @@
     <!-- "provided" keeps them from programs that embed a node; the distribution has them in lib/tools. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>wire-generator</artifactId><scope>provided</scope><optional>true</optional></dependency>
     <!-- For nodes and clients inside a test's process. A process of ours has loggers of its own. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
@@ -23,6 +24,65 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- The schemas of Kafka's metadata log, for moldau adopt. No class of the jar is used. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>schemas</id>
+            <phase>generate-sources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-metadata</artifactId>
+                  <version>${kafka.version}</version>
+                  <includes>common/metadata/*.json</includes>
+                  <outputDirectory>${project.build.directory}/schemas</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>messages</id>
+            <phase>generate-sources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${moldau.java}</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.moldau.wire.generator.Generate</argument>
+                <argument>${project.build.directory}/schemas</argument>
+                <argument>${project.build.directory}/generated-sources/messages</argument>
+                <argument>io.moldau.ops.adopt.kraft</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>generated-messages</id>
+            <phase>generate-sources</phase>
+            <goals><goal>add-source</goal></goals>
+            <configuration><sources><source>${project.build.directory}/generated-sources/messages</source></sources></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions>

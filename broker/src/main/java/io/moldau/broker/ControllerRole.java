@@ -270,7 +270,7 @@ final class ControllerRole implements AutoCloseable {
                 bootstrap.stream()
                         .map(server -> new MetadataQuorumConfig.Address(server.host(), server.port()))
                         .toList(),
-                config.get(ClusterKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE),
+                config.get(ClusterKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE) || admission.wasKafkaVoter(),
                 Math.max(1, electionTimeout / 2),
                 Math.max(2, electionTimeout),
                 config.get(ClusterKeys.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),

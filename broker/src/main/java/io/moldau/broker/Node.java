@@ -9,7 +9,7 @@ import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.DirectoryFormats;
-import io.moldau.broker.lifecycle.KafkaDirectories;
+import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.lifecycle.StartException;
@@ -119,10 +119,7 @@ public final class Node implements AutoCloseable {
         if (!newer.isEmpty()) {
             throw new StartException(String.join(" ", newer));
         }
-        List<String> foreign = KafkaDirectories.findings(services.storage(), config.dataDirs());
-        if (!foreign.isEmpty()) {
-            throw new StartException(String.join(" ", foreign));
-        }
+        KafkaTakeover.run(services.storage(), config);
         ControllerSeeds seeds = new ControllerSeeds(config);
         CompletableFuture<DataDirectories> opened = new CompletableFuture<>();
         ConfigResolver resolver = new ConfigResolver(config);

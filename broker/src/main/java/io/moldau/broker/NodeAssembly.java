@@ -15,7 +15,9 @@ import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.events.MetadataChangeLog;
+import io.moldau.broker.lifecycle.AdoptionCheck;
 import io.moldau.broker.lifecycle.DirectoryStamps;
+import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.PositionWriter;
 import io.moldau.broker.lifecycle.SeenMetadata;
@@ -103,7 +105,9 @@ public final class NodeAssembly {
                                 node.background()));
         EventLoop loop = node.tasks().eventLoop("metadata-loader");
 
-        List<MetadataPublisher> all = new ArrayList<>(publishers.of(Phase.ACCESS));
+        List<MetadataPublisher> all = new ArrayList<>();
+        all.add(new AdoptionCheck(node.platform().storage(), KafkaTakeover.directories(node.config())));
+        all.addAll(publishers.of(Phase.ACCESS));
         all.add(node.closings()
                 .opened(
                         "directory stamps",

@@ -5,6 +5,7 @@ import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.metadata.MetadataQuorumConfig;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.AdmissionSettings;
+import io.moldau.metadata.quorum.admission.AdoptedMetadata;
 import io.moldau.metadata.quorum.admission.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,10 @@ public final class AdmissionSetup {
                 seeds.bootstrap().stream()
                         .map(server -> new PeerAddress(server.host(), server.port()))
                         .toList(),
-                !voters.isEmpty() || seeds.isFirstBootstrapServer(),
+                // Of a dynamic quorum that was adopted, the controller with the newest metadata is the founder.
+                !voters.isEmpty()
+                        || seeds.isFirstBootstrapServer()
+                        || Files.exists(directory.resolveSibling(AdoptedMetadata.FILE_NAME)),
                 standalone ? 0 : LISTEN_MS,
                 evidence(config.logDirs()));
     }

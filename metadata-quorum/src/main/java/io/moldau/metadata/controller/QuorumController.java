@@ -261,10 +261,14 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
 
     private List<MetadataRecord> firstRecords(MetadataImage image) {
         List<MetadataRecord> records = new ArrayList<>();
-        if (image.isEmpty()) {
-            records.addAll(Bootstrap.records(clusterId, parts.settings(), quorum.foundingLevel(), parts.random()));
-        } else if (!image.openTransaction().isEmpty()) {
+        if (!image.openTransaction().isEmpty()) {
             records.add(MetadataRecords.abortTransaction("controller " + parts.nodeId() + " took over"));
+        }
+        if (image.isEmpty()) {
+            List<MetadataRecord> founding =
+                    Bootstrap.records(clusterId, parts.settings(), quorum.foundingLevel(), parts.random());
+            MetadataImage adopted = quorum.adoptedImage();
+            records.addAll(adopted == null ? founding : Bootstrap.adopting(founding, adopted));
         }
         records.add(MetadataHistory.activation(Uuid.random(parts.random()), image.offset()));
         return records;

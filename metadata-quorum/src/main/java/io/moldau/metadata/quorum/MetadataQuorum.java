@@ -4,6 +4,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
 import java.util.HashMap;
@@ -80,6 +81,11 @@ public interface MetadataQuorum extends AutoCloseable {
     /// What the library below tells of itself.
     default OwnMetrics ownMetrics() {
         return OwnMetrics.NONE;
+    }
+
+    /// The metadata of Apache Kafka that an empty quorum is to begin with; null for a new cluster.
+    default @Nullable MetadataImage adoptedImage() {
+        return null;
     }
 
     /// The highest level of `moldau.version` that all controllers which found this cluster support.

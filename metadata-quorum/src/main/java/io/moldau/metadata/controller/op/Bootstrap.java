@@ -5,6 +5,8 @@ import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.FeaturesImage;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
@@ -12,6 +14,7 @@ import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -50,6 +53,32 @@ public final class Bootstrap {
                     .build()));
         }
         settings.logins().initialUsers().forEach(user -> records.add(MetadataRecords.of(user)));
+        return records;
+    }
+
+    /// The first records of a cluster that continues one of Apache Kafka. They can fill many batches, so they are a
+    /// transaction: no node acts on a topic without its settings, or serves a client without the ACLs.
+    ///
+    /// @param founding what a new cluster would begin with. Its identity, its users and the levels of its formats are
+    ///     kept; the other features stay as they were in Kafka
+    public static List<MetadataRecord> adopting(List<MetadataRecord> founding, MetadataImage adopted) {
+        var records = new ArrayList<MetadataRecord>();
+        records.add(MetadataRecords.beginTransaction("adoption of an Apache Kafka cluster"));
+        Set<String> formats = Set.of(MoldauVersion.FEATURE, FeaturesImage.METADATA_VERSION);
+        for (MetadataRecord record : founding) {
+            if (record.hasCluster()
+                    || record.hasUserScramCredential()
+                    || formats.contains(record.getFeatureLevel().getName())) {
+                records.add(record);
+            }
+        }
+        ImageWriter.records(adopted, record -> {
+            if (!record.hasCluster()
+                    && !formats.contains(record.getFeatureLevel().getName())) {
+                records.add(record);
+            }
+        });
+        records.add(MetadataRecords.endTransaction());
         return records;
     }
 }

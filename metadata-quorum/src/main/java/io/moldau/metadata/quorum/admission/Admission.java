@@ -9,6 +9,7 @@ import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
@@ -74,6 +75,8 @@ public final class Admission implements AutoCloseable {
 
     private final AdmissionSettings settings;
     private final AdmissionFiles files;
+    private final Adoption adoption;
+    private final boolean wasKafkaVoter;
     private final Peers peers;
     private final Standing standing;
     private final OwnStatus ownStatus;
@@ -105,6 +108,12 @@ public final class Admission implements AutoCloseable {
         this.hadLog = files.hasLog();
         this.standing = new Standing(firstPhase(settings, files, hadLog));
         this.ownStatus = new OwnStatus(settings, time, hadLog);
+        this.adoption = new Adoption(settings.directory(), files);
+        AdoptedCopy copy = adoption.copy();
+        this.wasKafkaVoter = copy != null && copy.voters().contains(settings.nodeId());
+        if (copy != null) {
+            ownStatus.adopted(copy);
+        }
         this.clones = new CloneSearch(settings, hazards, faults);
         this.thread = new AdmissionThread(settings.nodeId(), this, faults);
     }
@@ -267,6 +276,21 @@ public final class Admission implements AutoCloseable {
         return clones.isCleared() && standing.mayVoteFor(candidate, peers.latest());
     }
 
+    /// Whether this controller, whose log ends there, may stand for election.
+    public boolean mayStand(LogPosition last) {
+        return !adoption.isOutdated() && mayVoteFor(last);
+    }
+
+    /// What a new cluster begins with, if it is adopted from Apache Kafka. For the leader of an empty quorum.
+    public @Nullable MetadataImage adoptedImage() {
+        return adoption.image();
+    }
+
+    /// Whether this is the first run of a controller that voted in the adopted Kafka quorum.
+    public boolean wasKafkaVoter() {
+        return wasKafkaVoter;
+    }
+
     /// Whether this controller may take entries from a leader. One that lost its log has also forgotten which leaders
     /// it helped to depose.
     ///
@@ -326,6 +350,9 @@ public final class Admission implements AutoCloseable {
 
     private void advance(MemberState state) throws IOException {
         standing.ownLogIsOf(state.incarnation());
+        if (state.hasMetadata()) {
+            adoption.finish();
+        }
         if (standing.phase() == Phase.RECOVERING && standing.isCaughtUp(state)) {
             files.clear();
             LOG.info(
@@ -393,11 +420,20 @@ public final class Admission implements AutoCloseable {
         OperatorOrder order = OperatorOrder.take(settings.directory());
         switch (AdmissionRules.decide(settings, own, standing.survey(), order)) {
             case AdmissionRules.Found(Optional<Uuid> id) -> found(id, order == OperatorOrder.FOUND);
+            case AdmissionRules.Second(Uuid id) -> {
+                adoption.markOutdated();
+                LOG.info(
+                        "another controller has adopted newer metadata of Apache Kafka; this one waits for it to lead");
+                found(Optional.of(id), order == OperatorOrder.FOUND);
+            }
             case AdmissionRules.Resume() -> {
                 LOG.warn("this controller votes without a complete log, as an operator has ordered");
                 standing.resume();
             }
             case AdmissionRules.Wait(Hazard hazard, String text) -> {
+                if (hazard == Hazard.VOTER_RECOVERING && isLateForAdoption(own)) {
+                    adoption.markOutdated();
+                }
                 if (order != null) {
                     LOG.error("'moldau quorum {}' does not apply and is ignored: {}", order.command(), text);
                 }
@@ -409,6 +445,14 @@ public final class Admission implements AutoCloseable {
             }
             case AdmissionRules.Undecided() -> report(null, "");
         }
+    }
+
+    /// Others have begun to found an adopted cluster. Their log may not hold its metadata yet.
+    private boolean isLateForAdoption(ControllerStatus own) {
+        return !own.getHasLog()
+                && (adoption.copy() != null
+                        || !AdoptionRules.copies(standing.survey().statuses().values())
+                                .isEmpty());
     }
 
     private void found(Optional<Uuid> id, boolean ordered) throws IOException {

@@ -8,15 +8,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
-/// What the directory of the metadata log says about a controller's right to vote. Two empty files hold what the log
+/// What the directory of the metadata log says about a controller's right to vote. Empty files hold what the log
 /// cannot; a voter in good standing has neither, like one of a release that does not know them.
 ///
 ///     recovering.mark   the log is being refilled after a loss: its entries give no right to vote
 ///     founder.mark      this controller founded the cluster: it votes although its log may still be empty
+///     outdated.mark     another controller has adopted newer metadata of Kafka: this one votes but does not stand
 public final class AdmissionFiles {
 
     private static final String RECOVERING = "recovering.mark";
     private static final String FOUNDER = "founder.mark";
+    private static final String OUTDATED = "outdated.mark";
     /// raft/GROUP/current/FILE
     private static final int LOG_DEPTH = 3;
 
@@ -58,6 +60,19 @@ public final class AdmissionFiles {
         create(FOUNDER);
     }
 
+    boolean isOutdated() {
+        return Files.exists(directory.resolve(OUTDATED));
+    }
+
+    void markOutdated() throws IOException {
+        create(OUTDATED);
+    }
+
+    void clearOutdated() throws IOException {
+        Files.deleteIfExists(directory.resolve(OUTDATED));
+        sync();
+    }
+
     /// From now on the log speaks for itself.
     void clear() throws IOException {
         for (String name : new String[] {RECOVERING, FOUNDER}) {
@@ -77,6 +92,10 @@ public final class AdmissionFiles {
     }
 
     private void sync() throws IOException {
+        sync(directory);
+    }
+
+    static void sync(Path directory) throws IOException {
         try (var folder = FileChannel.open(directory, StandardOpenOption.READ)) {
             folder.force(true);
         }

@@ -23,6 +23,9 @@ final class AdmissionRules {
     /// @param clusterId the one that a founder already has
     record Found(Optional<Uuid> clusterId) implements Verdict {}
 
+    /// Found an adopted cluster together with a controller that has newer metadata: vote, but do not stand.
+    record Second(Uuid clusterId) implements Verdict {}
+
     /// Vote for the best log that is left.
     record Resume() implements Verdict {}
 
@@ -52,8 +55,13 @@ final class AdmissionRules {
                 .filter(ControllerStatus::hasClusterId)
                 .map(status -> MetadataRecords.uuid(status.getClusterId()))
                 .findFirst());
-        if (order == OperatorOrder.FOUND
-                || (settings.isFixed() && others.stream().anyMatch(ControllerStatus::getFoundingOrdered))) {
+        boolean ordered = order == OperatorOrder.FOUND
+                || (settings.isFixed() && others.stream().anyMatch(ControllerStatus::getFoundingOrdered));
+        if (!AdoptionRules.copies(all).isEmpty()) {
+            return AdoptionRules.decide(
+                    settings, all, sorted(survey.absent()), ordered, command(OperatorOrder.FOUND, settings));
+        }
+        if (ordered) {
             return found;
         }
         Optional<ControllerStatus> witness =

@@ -46,6 +46,11 @@ final class OwnStatus {
         clusterId = id;
     }
 
+    /// Replaces any other evidence. Call before the first status is sent.
+    void adopted(AdoptedCopy copy) {
+        evidence = copy.describe();
+    }
+
     /// Keeps the first evidence that a cluster has existed.
     void witnessed(String what) {
         if (evidence.isEmpty()) {

@@ -166,7 +166,7 @@ final class GuardedServer {
     }
 
     private void checkMayStand() throws IOException {
-        if (!admission.mayVoteFor(position(log.last()))) {
+        if (!admission.mayStand(position(log.last()))) {
             throw new IOException("this voter is recovering, or lacks committed entries");
         }
     }

@@ -6,6 +6,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.ControllerRegistration;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.Applied;
 import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.quorum.LogRange;
@@ -635,6 +636,11 @@ public final class RatisQuorum implements MetadataQuorum {
     @Override
     public int foundingLevel() {
         return admission.foundingLevel();
+    }
+
+    @Override
+    public @Nullable MetadataImage adoptedImage() {
+        return admission.adoptedImage();
     }
 
     @Override

@@ -112,6 +112,7 @@ public final class Tool {
                 .addSubcommand(explain)
                 .addSubcommand(new DoctorCommand(context))
                 .addSubcommand(new CheckConfigCommand(context))
+                .addSubcommand(new AdoptCommand(context))
                 .addSubcommand(new StopCommand(context))
                 .addSubcommand(new CommandLine(new DumpCommands.OfLogs()).addSubcommand(new LogDumpCommand(context)))
                 .addSubcommand(new CommandLine(new DumpCommands.OfMetadata())
