@@ -4,8 +4,10 @@ import io.moldau.broker.access.AccessControl;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.ControllerAddress;
 import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
+import io.moldau.broker.controller.KraftProbe;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.DirectoryFormats;
@@ -27,6 +29,7 @@ import io.moldau.log.space.DirectorySpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -163,8 +166,22 @@ public final class Node implements AutoCloseable {
                     .toString()));
         }
         running = startRoles(opened.join(), base, controller);
+        reportKraftControllers(seeds, base, running.ready());
         if (controller != null) {
             controller.awaitStarted();
+        }
+    }
+
+    /// A node that knows its cluster keeps waiting, since the controller may be about to be adopted.
+    private void reportKraftControllers(ControllerSeeds seeds, NodeBase base, CompletableFuture<Void> ready) {
+        List<ControllerAddress> others = new ArrayList<>(seeds.otherVoters());
+        others.addAll(seeds.bootstrap());
+        if (!others.isEmpty()) {
+            base.timer().schedule(services.time().nanoseconds() + TimeUnit.SECONDS.toNanos(3), () -> {
+                if (!ready.isDone()) {
+                    var _ = KraftProbe.find(others, base.peers().controllers()).thenAccept(LOG::error);
+                }
+            });
         }
     }
 

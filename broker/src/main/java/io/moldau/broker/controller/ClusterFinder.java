@@ -29,10 +29,12 @@ public final class ClusterFinder implements AutoCloseable {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int ROUNDS_PER_LOG_LINE = 100;
+    private static final int ROUND_OF_KRAFT_PROBE = 10;
 
     private final int nodeId;
     private final List<RemoteController> others;
     private final int enough;
+    private final PeerClients peers;
     private final Time time;
     private final Timer timer;
     private final CompletableFuture<Optional<Uuid>> found = new CompletableFuture<>();
@@ -47,6 +49,7 @@ public final class ClusterFinder implements AutoCloseable {
                 .map(address -> new RemoteController(address, peers, time))
                 .toList();
         this.enough = enough;
+        this.peers = peers;
         this.time = time;
         this.timer = timer;
     }
@@ -119,6 +122,11 @@ public final class ClusterFinder implements AutoCloseable {
         } else if (unknowing >= enough) {
             found.complete(Optional.empty());
         } else {
+            if (rounds % ROUNDS_PER_LOG_LINE == ROUND_OF_KRAFT_PROBE && unknowing < others.size()) {
+                var _ = KraftProbe.find(
+                                others.stream().map(RemoteController::address).toList(), peers)
+                        .thenAccept(message -> found.completeExceptionally(new IllegalStateException(message)));
+            }
             if (rounds++ % ROUNDS_PER_LOG_LINE == 0) {
                 LOG.info(
                         "asking the controllers which cluster this is node={} controllers={} answering={}",

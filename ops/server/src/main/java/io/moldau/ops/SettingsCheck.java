@@ -21,6 +21,15 @@ import java.util.Map;
 public record SettingsCheck(List<String> errors, List<String> warnings, Map<String, String> withoutEffect) {
 
     public static SettingsCheck of(NodeSettings.Loaded loaded) {
+        return of(loaded, true);
+    }
+
+    /// For directories that are still Kafka's.
+    public static SettingsCheck beforeAdoption(NodeSettings.Loaded loaded) {
+        return of(loaded, false);
+    }
+
+    private static SettingsCheck of(NodeSettings.Loaded loaded, boolean refuseKafkas) {
         Findings findings = loaded.findings();
         NodeConfig.Inspection inspection = NodeConfig.inspect(loaded.settings());
         inspection.errors().forEach(findings::error);
@@ -30,7 +39,9 @@ public record SettingsCheck(List<String> errors, List<String> warnings, Map<Stri
             TlsContexts.findings(config).forEach(findings::error);
             KerberosMechanism.findings(config).forEach(findings::error);
             DirectoryFormats.findings(new NioLogStorage(), config.dataDirs()).forEach(findings::error);
-            KafkaDirectories.findings(new NioLogStorage(), config.dataDirs()).forEach(findings::error);
+            if (refuseKafkas) {
+                KafkaDirectories.findings(new NioLogStorage(), config).forEach(findings::error);
+            }
             if (inspection.errors().isEmpty()) {
                 checkScramUser(config, findings);
             }

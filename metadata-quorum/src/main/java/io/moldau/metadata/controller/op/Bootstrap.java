@@ -59,8 +59,8 @@ public final class Bootstrap {
     /// The first records of a cluster that continues one of Apache Kafka. They can fill many batches, so they are a
     /// transaction: no node acts on a topic without its settings, or serves a client without the ACLs.
     ///
-    /// @param founding what a new cluster would begin with. Its identity, its users and the levels of its formats are
-    ///     kept; the other features stay as they were in Kafka
+    /// @param founding what a new cluster would begin with. Its identity, its users and the levels of its
+    ///     formats are kept; the other features stay as they were in Kafka
     public static List<MetadataRecord> adopting(List<MetadataRecord> founding, MetadataImage adopted) {
         var records = new ArrayList<MetadataRecord>();
         records.add(MetadataRecords.beginTransaction("adoption of an Apache Kafka cluster"));

@@ -8,6 +8,7 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.admission.AdoptedCopy;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
+import io.moldau.ops.SettingsCheck;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +37,13 @@ public final class Inspection {
     }
 
     /// @param config null if Moldau refuses the settings
-    /// @param settingErrors what `moldau start` would refuse in the settings
+    /// @param settings what `moldau start` would say about them
     /// @param heapBytes of the node that will run here
     /// @return empty if the metadata cannot be read, which is then among the findings
-    public Optional<Result> run(@Nullable NodeConfig config, List<String> settingErrors, long heapBytes)
+    public Optional<Result> run(@Nullable NodeConfig config, SettingsCheck settings, long heapBytes)
             throws IOException {
-        settingErrors.forEach(error -> findings.block("setting", error, ""));
+        settings.errors().forEach(error -> findings.block("setting", error, ""));
+        settings.warnings().forEach(warning -> findings.warn("setting", warning, ""));
         DirectoryChecks.Identity identity = DirectoryChecks.check(node, findings);
         Uuid clusterId = identity.clusterId();
         if (clusterId == null || !hasKraftLog()) {

@@ -1,21 +1,18 @@
 package io.moldau.ops.cli;
 
 import io.moldau.broker.config.NodeConfig;
-import io.moldau.broker.net.TlsContexts;
-import io.moldau.broker.sasl.kerberos.KerberosMechanism;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.ops.NodeSettings;
-import io.moldau.ops.UsageException;
+import io.moldau.ops.SettingsCheck;
 import io.moldau.ops.adopt.AdoptionReport;
 import io.moldau.ops.adopt.Findings;
 import io.moldau.ops.adopt.Handover;
 import io.moldau.ops.adopt.Inspection;
 import io.moldau.ops.adopt.KafkaNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -69,16 +66,17 @@ final class AdoptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (!Files.isReadable(file)) {
+            throw new ToolException(file + " cannot be read.", "Give the path of the node's server.properties.");
+        }
         try {
-            Map<String, String> settings = NodeSettings.of(
+            NodeSettings.Loaded settings = NodeSettings.load(
                     Optional.of(file), overrides, context.machine().environment());
-            KafkaNode node = KafkaNode.of(settings);
+            KafkaNode node = KafkaNode.of(settings.settings());
             var handover = new Handover(storage, node);
             AdoptionReport report = undo ? undo(handover) : adopt(handover, node, settings);
             context.print(json, report.json(), report.text());
             return findings.blocked() ? Tool.REFUSED : ClusterCommand.DONE;
-        } catch (UsageException e) {
-            throw new ToolException(String.valueOf(e.getMessage()), UNCHANGED);
         } catch (IOException e) {
             throw new ToolException(
                     "A data directory cannot be read or written: " + e + ".",
@@ -86,20 +84,16 @@ final class AdoptCommand implements Callable<Integer> {
         }
     }
 
-    private AdoptionReport adopt(Handover handover, KafkaNode node, Map<String, String> settings) throws IOException {
+    private AdoptionReport adopt(Handover handover, KafkaNode node, NodeSettings.Loaded settings) throws IOException {
         Handover.State state = handover.state();
         if (state == Handover.State.STARTED || state == Handover.State.JOINED) {
             return new AdoptionReport(state, null, findings, "Moldau has already run on this node. " + UNCHANGED);
         }
-        List<String> errors = new ArrayList<>(NodeConfig.findings(settings));
-        NodeConfig config = errors.isEmpty() ? NodeConfig.fromProperties(settings) : null;
-        if (config != null) {
-            errors.addAll(TlsContexts.findings(config));
-            errors.addAll(KerberosMechanism.findings(config));
-        }
+        SettingsCheck checked = SettingsCheck.beforeAdoption(settings);
+        NodeConfig config = NodeConfig.inspect(settings.settings()).usable();
         // The launcher gives this command the heap that it would give the node.
         Inspection.Result result = new Inspection(storage, node, findings, context::note)
-                .run(config, errors, Runtime.getRuntime().maxMemory())
+                .run(config, checked, Runtime.getRuntime().maxMemory())
                 .orElse(null);
         if (result == null || findings.blocked()) {
             return new AdoptionReport(state, result, findings, "This node cannot be adopted yet. " + UNCHANGED);
