@@ -169,7 +169,7 @@ public final class DataDirectories {
                         + ", this node has node.id=" + nodeId + ". Set node.id=" + meta.nodeId()
                         + " or give this node a directory of its own in log.dirs.");
             }
-            if (clusterId != null && !clusterId.equals(meta.clusterId())) {
+            if (clusterId != null && !Uuid.isSame(clusterId, meta.clusterId())) {
                 throw new StartException("Data directory " + directory + " belongs to cluster " + meta.clusterId()
                         + (clusterIdFrom == null
                                 ? ", this node is configured for cluster " + clusterId

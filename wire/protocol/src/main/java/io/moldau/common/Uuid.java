@@ -45,4 +45,12 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits) implemen
         int high = Long.compare(mostSignificantBits, other.mostSignificantBits);
         return high != 0 ? high : Long.compare(leastSignificantBits, other.leastSignificantBits);
     }
+
+    /// Whether two texts are equal or spell the same id. The last of the 22 characters has four bits that no id
+    /// uses, and cluster ids that people have typed often set them.
+    public static boolean isSame(String one, String other) {
+        String form = "[\\w-]{22}";
+        return one.equals(other)
+                || (one.matches(form) && other.matches(form) && fromString(one).equals(fromString(other)));
+    }
 }

@@ -6,6 +6,7 @@ import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.sasl.LoginState;
 import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.VersionRange;
@@ -100,7 +101,7 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
         String clusterId = request.clusterId();
         boolean otherCluster = clusterId != null
                 && !image.isEmpty()
-                && !clusterId.equals(image.cluster().clusterId().toString());
+                && !Uuid.isSame(clusterId, image.cluster().clusterId().toString());
         return otherCluster || (request.nodeId() >= 0 && request.nodeId() != localId);
     }
 

@@ -118,6 +118,12 @@ final class DirectoryChecks {
                             + " 'kafka-storage.sh random-uuid'.");
             return null;
         }
+        if (!id.toString().equals(text)) {
+            findings.warn(
+                    "cluster_id",
+                    "Moldau reports the cluster id " + text + " in its canonical spelling, " + id + ".",
+                    "Update tools that compare the id as text.");
+        }
         return id;
     }
 

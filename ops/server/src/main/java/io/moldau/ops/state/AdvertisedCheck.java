@@ -1,6 +1,7 @@
 package io.moldau.ops.state;
 
 import io.moldau.common.Endpoint;
+import io.moldau.common.Uuid;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,7 @@ public final class AdvertisedCheck {
                         "Get a certificate that names " + advertised.host()
                                 + " (subjectAltName), or advertise a name that it has.");
             case Outcome.Answered(String other, boolean _, boolean _)
-            when !other.equals(clusterId) ->
+            when !Uuid.isSame(other, clusterId) ->
                 new Problem(
                         advertised,
                         where + ", where a node of another cluster answers (" + other + ", this one is " + clusterId

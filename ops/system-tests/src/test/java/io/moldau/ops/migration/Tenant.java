@@ -26,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -223,7 +224,7 @@ final class Tenant implements AutoCloseable {
                             .toList());
         }
         admin.listTopics().listings().get().forEach(topic -> state.put("id of " + topic.name(), topic.topicId()));
-        state.put("cluster", admin.describeCluster().clusterId().get());
+        state.put("cluster", Uuid.fromString(admin.describeCluster().clusterId().get()));
         state.put(
                 "acls",
                 List.copyOf(admin.describeAcls(AclBindingFilter.ANY).values().get()));
