@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Nodes that run Apache Kafka or Moldau with the same `server.properties`, each in a folder of its own.
 final class MigratingCluster implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(180);
+    static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /// Common in compose files, and not in canonical base64.
     static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
