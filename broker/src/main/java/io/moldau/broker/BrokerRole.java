@@ -78,7 +78,7 @@ final class BrokerRole {
                     .shutDown(config.get(ClusterKeys.CONTROLLED_SHUTDOWN_ENABLE))
                     .get(config.get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS) + 1_000L, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("stopping without the controller's leave", e);
+            LOG.warn("Controlled shutdown failed; stopping anyway", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

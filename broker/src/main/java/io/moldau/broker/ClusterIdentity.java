@@ -71,7 +71,7 @@ final class ClusterIdentity {
                                     TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             throw new StartException(
-                    "No controller answered within initial.broker.registration.timeout.ms. Check "
+                    "No controller responded within initial.broker.registration.timeout.ms. Check "
                             + (config.voters().isEmpty()
                                     ? "controller.quorum.bootstrap.servers"
                                     : "controller.quorum.voters")

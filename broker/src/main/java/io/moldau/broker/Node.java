@@ -110,7 +110,7 @@ public final class Node implements AutoCloseable {
     private void startAll() throws IOException {
         config.warnings().forEach(LOG::warn);
         config.withoutEffect()
-                .forEach((key, reason) -> LOG.info("setting without effect key={} reason=\"{}\"", key, reason));
+                .forEach((key, reason) -> LOG.info("Setting has no effect key={} reason=\"{}\"", key, reason));
         String untranslated = SystemError.learnTranslations();
         if (untranslated != null) {
             LOG.warn(
@@ -290,7 +290,7 @@ public final class Node implements AutoCloseable {
     private BrokerAssembly broker() {
         BrokerRole broker = running().broker();
         if (broker == null) {
-            throw new IllegalStateException("this node is no broker");
+            throw new IllegalStateException("this node is not a broker");
         }
         return broker.assembly();
     }

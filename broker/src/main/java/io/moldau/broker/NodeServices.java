@@ -174,7 +174,7 @@ public record NodeServices(
 
     /// A node that has found itself wrong must not go on: what it would write next could be wrong too.
     private static void halt(String where, Throwable fault) {
-        LOG.error("fault, the process ends where=\"{}\"", where, fault);
+        LOG.error("Fatal fault, exiting where=\"{}\"", where, fault);
         Runtime.getRuntime().halt(1);
     }
 }

@@ -428,7 +428,7 @@ class NodeTest {
                         "listeners", "PLAINTEXT://127.0.0.1:0",
                         "log.dirs", data.toString()))))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("No controller answered")
+                .hasMessageContaining("No controller responded")
                 .hasMessageContaining("controller.quorum.voters");
     }
 }

@@ -111,7 +111,7 @@ public final class Logins {
     private @Nullable TokenKeys keys(TokenRules rules) {
         String url = rules.jwksUrl();
         if (url == null) {
-            LOG.warn("tokens of OAUTHBEARER need no signature here: everybody can be anybody");
+            LOG.warn("OAUTHBEARER accepts unsigned tokens: any client can authenticate as any user");
             return null;
         }
         TokenKeys keys =
@@ -124,7 +124,7 @@ public final class Logins {
             if (url.startsWith("file:")) {
                 throw new StartException(problem + ". Put the identity provider's keys there.", e);
             }
-            LOG.warn("{}; they will be asked for again", problem);
+            LOG.warn("{}; the keys will be fetched again", problem);
         }
         return keys;
     }

@@ -52,7 +52,7 @@ public final class AuditTopic implements AuditSink, AutoCloseable {
     public boolean write(List<String> lines) throws InterruptedException {
         String failure = send(lines);
         if (failure != null && !failing) {
-            LOG.warn("The audit trail cannot be written to its topic now, lines wait topic={}: {}", topic, failure);
+            LOG.warn("Cannot write the audit trail to its topic, entries are queued topic={}: {}", topic, failure);
         }
         failing = failure != null;
         return failure == null;

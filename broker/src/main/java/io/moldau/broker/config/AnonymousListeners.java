@@ -40,13 +40,13 @@ final class AnonymousListeners {
         List<String> line = new ArrayList<>(allowed);
         line.addAll(open);
         throw new ConfigException("Other machines reach " + String.join(" and ", open)
-                + ", where nobody is asked for a login or a certificate (listeners="
+                + ", which needs no authentication (listeners="
                 + String.join(",", config.get(NetworkKeys.LISTENERS))
-                + "). If everybody there may come in, add the line "
+                + "). If that is intended, add the line "
                 + MoldauKeys.ALLOW_ANONYMOUS_LISTENERS + "=" + String.join(",", line)
                 + " to the configuration (as a variable: MOLDAU_ALLOW_ANONYMOUS_LISTENERS=" + String.join(",", line)
-                + "). Otherwise bind to localhost, or ask for SASL, for certificates"
-                + " (ssl.client.auth=required) or, at admin.listener, for admin.token.");
+                + "). Otherwise bind to localhost, or require SASL, client certificates"
+                + " (ssl.client.auth=required) or, for admin.listener, admin.token.");
     }
 
     private static boolean asksWhoComes(Endpoint listener, NodeConfig config) {

@@ -20,8 +20,8 @@ public final class AuthorizerKeys {
                     "authorizer.class.name", ConfigType.string())
             .defaultTo("")
             .importance(LOW)
-            .describedAs("Has access checked by ACLs if it is `" + STANDARD_AUTHORIZER
-                    + "`; other classes are refused. Without it everybody may do everything.");
+            .describedAs("Enables authorization by ACLs if it is `" + STANDARD_AUTHORIZER
+                    + "`; other classes are not supported. Unset, every request is allowed.");
 
     public static final ConfigKey<String> SUPER_USERS = ConfigKey.of(
                     "super.users",
@@ -29,24 +29,24 @@ public final class AuthorizerKeys {
                             .checked(AuthorizerKeys::reasonAgainst, "principals such as User:admin, separated by ;"))
             .defaultTo("")
             .importance(HIGH)
-            .describedAs("Principals that may do everything whatever the ACLs say, as `User:admin;User:broker`. "
-                    + "Those of brokers and controllers belong here.");
+            .describedAs("Principals that are allowed everything regardless of ACLs, as"
+                    + " `User:admin;User:broker`. Include those of brokers and controllers.");
 
     public static final ConfigKey<Boolean> ALLOW_EVERYONE = ConfigKey.of(
                     "allow.everyone.if.no.acl.found", ConfigType.bool())
             .defaultTo(false)
-            .describedAs("Whether everybody may use a resource for which there is no ACL at all.");
+            .describedAs("Whether every principal may use a resource that has no ACLs.");
 
     public static final ConfigKey<String> AUDIT_TOPIC = ConfigKey.of("moldau.audit.topic", ConfigType.string())
             .defaultTo("")
-            .describedAs("Topic that gets the audit trail as well: who was refused what, and who changed what, as the"
-                    + " logger `moldau.audit` tells it. It must exist. Empty for none.");
+            .describedAs("Topic that also receives the audit trail of denied requests and changes, like the"
+                    + " logger `moldau.audit`. It must exist. Empty for none.");
 
     public static final ConfigKey<Long> AUDIT_REPEAT_INTERVAL_MS = ConfigKey.of(
                     "moldau.audit.repeat.interval.ms", ConfigType.longAtLeast(0))
             .defaultTo(10_000L)
             .importance(LOW)
-            .describedAs("Refusals that are alike are told once in this time, with how many there were; 0 tells each.");
+            .describedAs("Identical denials are logged once in this interval, with their count; 0 logs each.");
 
     /// Every key of this area but `authorizer.class.name`, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(

@@ -36,17 +36,17 @@ public final class BrokerConfigKeys {
     public static final ConfigKey<Long> LEADER_REPLICATION_THROTTLED_RATE = ConfigKey.of(
                     "leader.replication.throttled.rate", ConfigType.longAtLeast(0))
             .defaultTo(Long.MAX_VALUE)
-            .describedAs("Most bytes per second a leader sends to throttled followers.");
+            .describedAs("Maximum bytes per second a leader sends to throttled followers.");
 
     public static final ConfigKey<Long> FOLLOWER_REPLICATION_THROTTLED_RATE = ConfigKey.of(
                     "follower.replication.throttled.rate", ConfigType.longAtLeast(0))
             .defaultTo(Long.MAX_VALUE)
-            .describedAs("Most bytes per second a throttled follower fetches.");
+            .describedAs("Maximum bytes per second a throttled follower fetches.");
 
     public static final ConfigKey<Long> REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND = ConfigKey.of(
                     "replica.alter.log.dirs.io.max.bytes.per.second", ConfigType.longAtLeast(0))
             .defaultTo(Long.MAX_VALUE)
-            .describedAs("Most bytes per second moved between log directories.");
+            .describedAs("Maximum bytes per second moved between log directories.");
 
     /// Keys that Kafka lets one set for a running broker only, never in its file.
     static final List<KnownKey> DYNAMIC_ONLY = List.of(

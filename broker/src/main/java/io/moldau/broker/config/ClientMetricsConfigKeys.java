@@ -32,10 +32,10 @@ public final class ClientMetricsConfigKeys {
                     "match",
                     ConfigType.list().checked(ClientMetricsConfigKeys::selectors, "selector=regular expression pairs"))
             .defaultTo(List.of())
-            .describedAs("Which clients the subscription is for, as pairs of what is looked at and an expression that"
-                    + " must match all of it: `client_id=app-.*`. Also `client_instance_id`, `client_software_name`,"
-                    + " `client_software_version`, `client_source_address` and `client_source_port`. Empty for all"
-                    + " clients.");
+            .describedAs("Selects the clients of the subscription, as pairs of an attribute and a regular"
+                    + " expression that must match all of it: `client_id=app-.*`. Also"
+                    + " `client_instance_id`, `client_software_name`, `client_software_version`,"
+                    + " `client_source_address` and `client_source_port`. Empty for all clients.");
 
     public static final ConfigKey<List<String>> METRICS = ConfigKey.of("metrics", ConfigType.list())
             .defaultTo(List.of())
@@ -61,7 +61,7 @@ public final class ClientMetricsConfigKeys {
             try {
                 ClientPatterns.compile(pair.substring(equals + 1).strip());
             } catch (PatternSyntaxException e) {
-                return "'" + pair + "' has no valid regular expression of RE2: " + e.getDescription();
+                return "'" + pair + "' is not a valid RE2 regular expression: " + e.getDescription();
             }
         }
         return "";

@@ -19,8 +19,8 @@ public final class ClusterKeys {
     public static final ConfigKey<Integer> NODE_ID = ConfigKey.of("node.id", ConfigType.intAtLeast(0))
             .defaultTo(1)
             .importance(HIGH)
-            .describedAs("Number of this node, unique in the cluster. Written into the data directory at the first "
-                    + "start and checked ever after.");
+            .describedAs("Id of this node, unique in the cluster. Written to the data directory at the first"
+                    + " start and checked at every later one.");
 
     public static final ConfigKey<Integer> BROKER_ID = ConfigKey.of("broker.id", ConfigType.anyInt())
             .defaultTo(-1)
@@ -28,13 +28,13 @@ public final class ClusterKeys {
             .describedAs("Older name of `node.id`. When both are given they must agree.");
 
     public static final ConfigKey<String> BROKER_RACK = ConfigKey.of("broker.rack", ConfigType.string())
-            .describedAs("Name of the rack or zone this broker stands in; replicas are spread over racks and "
-                    + "consumers may read from the nearest one.");
+            .describedAs("Rack or zone of this broker. Replicas are spread over racks, and consumers can fetch"
+                    + " from the nearest one.");
 
     public static final ConfigKey<Integer> BROKER_HEARTBEAT_INTERVAL_MS = ConfigKey.of(
                     "broker.heartbeat.interval.ms", ConfigType.anyInt())
             .defaultTo(2000)
-            .describedAs("How often a broker tells the controller that it lives.");
+            .describedAs("How often a broker sends a heartbeat to the controller.");
 
     public static final ConfigKey<Integer> BROKER_SESSION_TIMEOUT_MS = ConfigKey.of(
                     "broker.session.timeout.ms", ConfigType.anyInt())
@@ -49,14 +49,14 @@ public final class ClusterKeys {
     public static final ConfigKey<Boolean> CONTROLLED_SHUTDOWN_ENABLE = ConfigKey.of(
                     "controlled.shutdown.enable", ConfigType.bool())
             .defaultTo(true)
-            .describedAs("Whether a stopping broker first hands its partitions to other replicas.");
+            .describedAs("Whether a stopping broker first moves its partitions' leadership to other replicas.");
 
     public static final ConfigKey<List<String>> CONTROLLER_QUORUM_VOTERS = ConfigKey.of(
                     "controller.quorum.voters", ConfigType.list())
             .defaultTo(List.of())
             .importance(HIGH)
-            .describedAs("The voters of the metadata quorum, each as `id@host:port`; the same on every node. Left "
-                    + "empty, a controller that is told of no other one forms a quorum of itself.");
+            .describedAs("The voters of the metadata quorum, each as `id@host:port`; the same on every node."
+                    + " If it is empty and no bootstrap server is set, a controller forms a quorum of one.");
 
     public static final ConfigKey<List<String>> CONTROLLER_QUORUM_BOOTSTRAP_SERVERS = ConfigKey.of(
                     "controller.quorum.bootstrap.servers", ConfigType.list())
@@ -68,13 +68,14 @@ public final class ClusterKeys {
                     "controller.quorum.auto.join.enable", ConfigType.bool())
             .defaultTo(false)
             .importance(LOW)
-            .describedAs("Whether a controller that is no voter becomes one by itself, once it has the metadata log.");
+            .describedAs("Whether a controller that is not a voter joins the quorum automatically, once it has"
+                    + " caught up.");
 
     public static final ConfigKey<Integer> CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS = ConfigKey.of(
                     "controller.quorum.election.timeout.ms", ConfigType.intAtLeast(0))
             .defaultTo(1000)
             .importance(HIGH)
-            .describedAs("How long a voter goes without an election's outcome before it starts another.");
+            .describedAs("How long a voter waits for an election's outcome before it starts another.");
 
     public static final ConfigKey<String> METADATA_LOG_DIR = ConfigKey.of("metadata.log.dir", ConfigType.string())
             .importance(HIGH)
@@ -90,8 +91,8 @@ public final class ClusterKeys {
                     "metadata.log.max.snapshot.interval.ms", ConfigType.longAtLeast(0L))
             .defaultTo(3_600_000L)
             .importance(HIGH)
-            .describedAs("Longest time between two metadata snapshots while there are new records; 0 leaves it to "
-                    + "the size alone.");
+            .describedAs("Maximum time between two metadata snapshots while there are new records; 0 leaves it"
+                    + " to the size alone.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
@@ -109,63 +110,63 @@ public final class ClusterKeys {
                     ConfigKey.of("controller.quorum.append.linger.ms", ConfigType.intAtLeast(0))
                             .defaultTo(25)
                             .describedAs(
-                                    "How long the reference's quorum leader gathers writes before it flushes them."),
+                                    "How long Apache Kafka's quorum leader batches writes before it flushes them."),
                     Reasons.RATIS),
             KnownKey.used(CONTROLLER_QUORUM_AUTO_JOIN_ENABLE),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.election.backoff.max.ms", ConfigType.intAtLeast(0))
                             .defaultTo(1000)
                             .importance(HIGH)
-                            .describedAs("Upper bound of the pause between two elections of the reference's quorum."),
+                            .describedAs("Upper bound of the pause between two elections of Apache Kafka's quorum."),
                     Reasons.RATIS),
             KnownKey.used(CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.fetch.max.bytes", ConfigType.intAtLeast(1))
                             .defaultTo(1_048_576)
                             .importance(LOW)
-                            .describedAs("Most bytes one fetch of the reference's metadata log returns."),
+                            .describedAs("Maximum bytes one fetch of Apache Kafka's metadata log returns."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.fetch.snapshot.max.bytes", ConfigType.intAtLeast(1))
                             .defaultTo(1_048_576)
                             .importance(LOW)
-                            .describedAs("Most bytes one fetch of a metadata snapshot returns."),
+                            .describedAs("Maximum bytes one fetch of a metadata snapshot returns."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.fetch.timeout.ms", ConfigType.intAtLeast(0))
                             .defaultTo(2000)
                             .importance(HIGH)
                             .describedAs(
-                                    "How long a voter goes without hearing from the quorum's leader before it stands for "
-                                            + "election."),
+                                    "How long a voter goes without a response from the quorum's leader before it starts"
+                                            + " an election."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.request.timeout.ms", ConfigType.intAtLeast(0))
                             .defaultTo(2000)
-                            .describedAs("How long a request inside the metadata quorum waits for its answer."),
+                            .describedAs("Timeout of a request inside the metadata quorum."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("controller.quorum.retry.backoff.ms", ConfigType.intAtLeast(0))
                             .defaultTo(20)
                             .importance(LOW)
-                            .describedAs("Pause before a failed request inside the reference's quorum is sent again."),
+                            .describedAs("Backoff before a failed request inside Apache Kafka's quorum is sent again."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("controller.performance.always.log.threshold.ms", ConfigType.longAtLeast(0L))
                             .defaultTo(2000L)
                             .hidden()
-                            .describedAs("Controller events slower than this are logged by the reference."),
+                            .describedAs("Controller events slower than this are logged by Apache Kafka."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("controller.performance.sample.period.ms", ConfigType.longAtLeast(100L))
                             .defaultTo(60_000L)
                             .hidden()
-                            .describedAs("How often the reference logs a summary of its controller's event times."),
+                            .describedAs("How often Apache Kafka logs a summary of its controller's event times."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("controller.socket.timeout.ms", ConfigType.anyInt())
                             .defaultTo(30_000)
-                            .describedAs("Socket time-out of the reference's channel from the controller to brokers."),
+                            .describedAs("Socket timeout of Apache Kafka's channel from the controller to brokers."),
                     Reasons.CHANNEL),
             KnownKey.used(METADATA_LOG_DIR),
             KnownKey.used(METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
@@ -174,73 +175,72 @@ public final class ClusterKeys {
                     ConfigKey.of("metadata.log.segment.bytes", ConfigType.intAtLeast(8_388_608))
                             .defaultTo(1_073_741_824)
                             .importance(HIGH)
-                            .describedAs("Size of one file of the reference's metadata log."),
+                            .describedAs("Size of one file of Apache Kafka's metadata log."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("metadata.log.segment.ms", ConfigType.anyLong())
                             .defaultTo(604_800_000L)
                             .importance(HIGH)
-                            .describedAs("Age at which the reference starts a new file of its metadata log."),
+                            .describedAs("Age at which Apache Kafka starts a new file of its metadata log."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("metadata.max.idle.interval.ms", ConfigType.intAtLeast(0))
                             .defaultTo(500)
                             .importance(LOW)
-                            .describedAs(
-                                    "How often the reference's controller writes an empty record when nothing else happens."),
+                            .describedAs("How often Apache Kafka's controller writes an empty record when nothing else"
+                                    + " happens."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("metadata.max.retention.bytes", ConfigType.anyLong())
                             .defaultTo(104_857_600L)
                             .importance(HIGH)
-                            .describedAs("Size to which the reference trims its metadata log and snapshots."),
+                            .describedAs("Size to which Apache Kafka trims its metadata log and snapshots."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("metadata.max.retention.ms", ConfigType.anyLong())
                             .defaultTo(604_800_000L)
                             .importance(HIGH)
-                            .describedAs(
-                                    "Age after which the reference drops parts of its metadata log and snapshots."),
+                            .describedAs("Age after which Apache Kafka drops parts of its metadata log and snapshots."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("internal.metadata.delete.delay.millis", ConfigType.anyLong())
                             .defaultTo(60_000L)
                             .importance(LOW)
                             .hidden()
-                            .describedAs("Delay before the reference removes a dropped file of its metadata log."),
+                            .describedAs("Delay before Apache Kafka removes a dropped file of its metadata log."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("internal.metadata.log.segment.bytes", ConfigType.anyInt())
                             .importance(LOW)
                             .hidden()
-                            .describedAs("Test setting of the reference for the size of a metadata log file."),
+                            .describedAs("Test setting of Apache Kafka for the size of a metadata log file."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("internal.metadata.max.batch.size.in.bytes", ConfigType.anyInt())
                             .defaultTo(8_388_608)
                             .importance(LOW)
                             .hidden()
-                            .describedAs("Test setting of the reference for the largest batch of its metadata log."),
+                            .describedAs("Test setting of Apache Kafka for the largest batch of its metadata log."),
                     Reasons.RATIS),
             KnownKey.accepted(
                     ConfigKey.of("server.max.startup.time.ms", ConfigType.longAtLeast(0L))
                             .defaultTo(Long.MAX_VALUE)
                             .hidden()
-                            .describedAs("Longest time the start may take before the node gives up."),
+                            .describedAs("Maximum time the start may take before the node gives up."),
                     Reasons.STARTUP),
             KnownKey.accepted(
                     ConfigKey.of("unstable.api.versions.enable", ConfigType.bool())
                             .defaultTo(false)
                             .importance(HIGH)
                             .hidden()
-                            .describedAs("Whether the reference offers versions of requests that are not final."),
+                            .describedAs("Whether Apache Kafka offers versions of requests that are not final."),
                     Reasons.UNSTABLE),
             KnownKey.accepted(
                     ConfigKey.of("unstable.feature.versions.enable", ConfigType.bool())
                             .defaultTo(false)
                             .importance(HIGH)
                             .hidden()
-                            .describedAs("Whether the reference allows feature levels that are not final."),
+                            .describedAs("Whether Apache Kafka allows feature levels that are not final."),
                     Reasons.UNSTABLE));
 
     private ClusterKeys() {}

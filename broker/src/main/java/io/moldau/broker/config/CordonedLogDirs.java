@@ -16,7 +16,9 @@ public final class CordonedLogDirs {
     /// @return what speaks against the setting, with the remedy; empty if nothing does
     public static String reasonAgainst(List<String> setting, Collection<Path> logDirs) {
         if (setting.contains(LogKeys.ALL_DIRECTORIES)) {
-            return setting.size() == 1 ? "" : "cordoned.log.dirs has * for all directories, and others beside it.";
+            return setting.size() == 1
+                    ? ""
+                    : "cordoned.log.dirs has * for all directories, so it must have no other entry.";
         }
         Set<Path> seen = new HashSet<>();
         for (String text : setting) {

@@ -16,37 +16,37 @@ public final class GroupConfigKeys {
                     "consumer.assignment.interval.ms", ConfigType.intAtLeast(0))
             .defaultTo(1000)
             .standInFor("group.consumer.assignment.interval.ms")
-            .describedAs("Shortest time between two assignments of the group.");
+            .describedAs("Minimum time between two assignments of the group.");
 
     public static final ConfigKey<Integer> CONSUMER_HEARTBEAT_INTERVAL_MS = ConfigKey.of(
                     "consumer.heartbeat.interval.ms", ConfigType.intAtLeast(1))
             .defaultTo(5000)
             .standInFor("group.consumer.heartbeat.interval.ms")
-            .describedAs("How often members are told to send heartbeats.");
+            .describedAs("How often members send heartbeats.");
 
     public static final ConfigKey<Integer> CONSUMER_SESSION_TIMEOUT_MS = ConfigKey.of(
                     "consumer.session.timeout.ms", ConfigType.intAtLeast(1))
             .defaultTo(45_000)
             .standInFor("group.consumer.session.timeout.ms")
-            .describedAs("How long a member may be silent before it is removed.");
+            .describedAs("How long a member may go without a heartbeat before it is removed.");
 
     public static final ConfigKey<Integer> SHARE_ASSIGNMENT_INTERVAL_MS = ConfigKey.of(
                     "share.assignment.interval.ms", ConfigType.intAtLeast(0))
             .defaultTo(1000)
             .standInFor("group.share.assignment.interval.ms")
-            .describedAs("Shortest time between two assignments of the share group.");
+            .describedAs("Minimum time between two assignments of the share group.");
 
     public static final ConfigKey<Integer> SHARE_HEARTBEAT_INTERVAL_MS = ConfigKey.of(
                     "share.heartbeat.interval.ms", ConfigType.intAtLeast(1))
             .defaultTo(5000)
             .standInFor("group.share.heartbeat.interval.ms")
-            .describedAs("How often members of the share group are told to send heartbeats.");
+            .describedAs("How often members of the share group send heartbeats.");
 
     public static final ConfigKey<Integer> SHARE_SESSION_TIMEOUT_MS = ConfigKey.of(
                     "share.session.timeout.ms", ConfigType.intAtLeast(1))
             .defaultTo(45_000)
             .standInFor("group.share.session.timeout.ms")
-            .describedAs("How long a member of the share group may be silent before it is removed.");
+            .describedAs("How long a member of the share group may go without a heartbeat before it is" + " removed.");
 
     public static final ConfigKey<String> SHARE_AUTO_OFFSET_RESET = ConfigKey.of(
                     "share.auto.offset.reset",
@@ -60,7 +60,7 @@ public final class GroupConfigKeys {
                     "share.delivery.count.limit", ConfigType.intAtLeast(2))
             .defaultTo(5)
             .standInFor("group.share.delivery.count.limit")
-            .describedAs("How often a record is delivered at most.");
+            .describedAs("Maximum number of delivery attempts for a record.");
 
     public static final ConfigKey<String> SHARE_ISOLATION_LEVEL = ConfigKey.of(
                     "share.isolation.level", ConfigType.oneOf("read_committed", "read_uncommitted"))
@@ -71,7 +71,7 @@ public final class GroupConfigKeys {
                     "share.partition.max.record.locks", ConfigType.intAtLeast(100))
             .defaultTo(2000)
             .standInFor("group.share.partition.max.record.locks")
-            .describedAs("Most records of a partition that may be locked at a time.");
+            .describedAs("Maximum number of records of a partition that may be locked at a time.");
 
     public static final ConfigKey<Integer> SHARE_RECORD_LOCK_DURATION_MS = ConfigKey.of(
                     "share.record.lock.duration.ms", ConfigType.intAtLeast(1000))
@@ -87,12 +87,13 @@ public final class GroupConfigKeys {
     public static final ConfigKey<Boolean> DEAD_LETTER_COPY_RECORD_ENABLE = ConfigKey.of(
                     "errors.deadletterqueue.copy.record.enable", ConfigType.bool())
             .defaultTo(false)
-            .describedAs("Whether an undeliverable record is copied whole, or only its position is written.");
+            .describedAs("Whether a record is copied to the dead-letter topic in full, or only its position is"
+                    + " written.");
 
     public static final ConfigKey<String> DEAD_LETTER_TOPIC_NAME = ConfigKey.of(
                     "errors.deadletterqueue.topic.name", ConfigType.string())
             .defaultTo("")
-            .describedAs("Topic for undeliverable records; empty for none.");
+            .describedAs("Dead-letter topic for undeliverable records; empty for none.");
 
     public static final ConfigKey<List<String>> STREAMS_RACK_AWARE_ASSIGNMENT_TAGS = ConfigKey.of(
                     "streams.rack.aware.assignment.tags", ConfigType.list())
@@ -106,19 +107,19 @@ public final class GroupConfigKeys {
             .defaultTo(10_000L)
             .hidden()
             .standInFor("group.streams.acceptable.recovery.lag")
-            .describedAs("How far behind a task's copy may be and still count as caught up.");
+            .describedAs("Maximum lag of a task replica that still counts as caught up.");
 
     public static final ConfigKey<Integer> STREAMS_ASSIGNMENT_INTERVAL_MS = ConfigKey.of(
                     "streams.assignment.interval.ms", ConfigType.intAtLeast(0))
             .defaultTo(1000)
             .standInFor("group.streams.assignment.interval.ms")
-            .describedAs("Shortest time between two assignments of the streams group.");
+            .describedAs("Minimum time between two assignments of the streams group.");
 
     public static final ConfigKey<Integer> STREAMS_HEARTBEAT_INTERVAL_MS = ConfigKey.of(
                     "streams.heartbeat.interval.ms", ConfigType.intAtLeast(1))
             .defaultTo(5000)
             .standInFor("group.streams.heartbeat.interval.ms")
-            .describedAs("How often members of the streams group are told to send heartbeats.");
+            .describedAs("How often members of the streams group send heartbeats.");
 
     public static final ConfigKey<Integer> STREAMS_INITIAL_REBALANCE_DELAY_MS = ConfigKey.of(
                     "streams.initial.rebalance.delay.ms", ConfigType.intAtLeast(0))
@@ -130,13 +131,14 @@ public final class GroupConfigKeys {
                     "streams.num.standby.replicas", ConfigType.intAtLeast(0))
             .defaultTo(0)
             .standInFor("group.streams.num.standby.replicas")
-            .describedAs("Standby copies of each task.");
+            .describedAs("Number of standby replicas of each task.");
 
     public static final ConfigKey<Integer> STREAMS_SESSION_TIMEOUT_MS = ConfigKey.of(
                     "streams.session.timeout.ms", ConfigType.intAtLeast(1))
             .defaultTo(45_000)
             .standInFor("group.streams.session.timeout.ms")
-            .describedAs("How long a member of the streams group may be silent before it is removed.");
+            .describedAs(
+                    "How long a member of the streams group may go without a heartbeat before it is" + " removed.");
 
     public static final ConfigKey<Integer> STREAMS_TASK_OFFSET_INTERVAL_MS = ConfigKey.of(
                     "streams.task.offset.interval.ms", ConfigType.intAtLeast(1))
@@ -153,8 +155,7 @@ public final class GroupConfigKeys {
                                     .defaultTo(true)
                                     .hidden()
                                     .standInFor("group.consumer.assignor.offload.enable")
-                                    .describedAs(
-                                            "Whether assignments are computed away from the coordinator's thread."),
+                                    .describedAs("Whether assignments are computed off the coordinator's thread."),
                             Reasons.OFFLOAD)
                     .clusterWide(),
             KnownKey.used(CONSUMER_HEARTBEAT_INTERVAL_MS).clusterWide(),
@@ -168,7 +169,7 @@ public final class GroupConfigKeys {
                                     .hidden()
                                     .standInFor("group.share.assignor.offload.enable")
                                     .describedAs(
-                                            "Whether share assignments are computed away from the coordinator's thread."),
+                                            "Whether share assignments are computed off the coordinator's thread."),
                             Reasons.OFFLOAD)
                     .clusterWide(),
             KnownKey.used(SHARE_AUTO_OFFSET_RESET).clusterWide(),
@@ -192,8 +193,7 @@ public final class GroupConfigKeys {
                                     .defaultTo(true)
                                     .hidden()
                                     .standInFor("group.streams.assignor.offload.enable")
-                                    .describedAs(
-                                            "Whether task assignments are computed away from the coordinator's thread."),
+                                    .describedAs("Whether task assignments are computed off the coordinator's thread."),
                             Reasons.OFFLOAD)
                     .clusterWide(),
             KnownKey.used(STREAMS_HEARTBEAT_INTERVAL_MS).clusterWide(),
@@ -204,7 +204,7 @@ public final class GroupConfigKeys {
                                     .defaultTo(2)
                                     .hidden()
                                     .standInFor("group.streams.num.warmup.replicas")
-                                    .describedAs("Copies that may warm up at a time."),
+                                    .describedAs("Maximum number of warm-up replicas at a time."),
                             Reasons.WARMUP)
                     .clusterWide(),
             KnownKey.used(STREAMS_RACK_AWARE_ASSIGNMENT_TAGS).clusterWide(),

@@ -59,7 +59,7 @@ public record InitialScramUser(ScramHash hash, String name, String password, int
             int equals = part.indexOf('=');
             String name = equals < 0 ? "" : part.substring(0, equals).strip();
             if (!PARTS.contains(name) || parts.put(name, part.substring(equals + 1)) != null) {
-                throw invalid("a user has name, password and perhaps iterations, once each");
+                throw invalid("a user has name, password and optionally iterations, once each");
             }
         }
         return parts;

@@ -79,7 +79,7 @@ public final class JaasConfig {
             }
             String flag = token();
             if (flag == null || !FLAGS.contains(flag.toLowerCase(java.util.Locale.ROOT))) {
-                throw invalid("behind the login module comes 'required'");
+                throw invalid("the login module must be followed by 'required'");
             }
             entries.add(new Entry(module, options()));
         }
@@ -149,7 +149,7 @@ public final class JaasConfig {
             }
             value.append(c);
         }
-        throw invalid("a quoted text does not end");
+        throw invalid("a quoted value is not closed");
     }
 
     private ConfigException invalid(String why) {

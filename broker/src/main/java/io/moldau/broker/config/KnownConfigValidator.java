@@ -37,7 +37,7 @@ public final class KnownConfigValidator implements ConfigValidator {
                     case BROKER_LOGGER ->
                         new ApiError(
                                 Errors.INVALID_REQUEST,
-                                "Log levels belong to one broker and are not kept: send the request to broker "
+                                "Log levels are set on one broker and are not persisted: send the request to broker "
                                         + resource.name() + " itself.");
                 });
     }
@@ -104,7 +104,7 @@ public final class KnownConfigValidator implements ConfigValidator {
         long max = value(TopicConfigKeys.MAX_COMPACTION_LAG_MS, overrides);
         if (min > max) {
             return invalid("min.compaction.lag.ms (" + min + ") is greater than max.compaction.lag.ms (" + max
-                    + "): lower the one or raise the other.");
+                    + "): lower the first or raise the second.");
         }
         return null;
     }
@@ -145,7 +145,8 @@ public final class KnownConfigValidator implements ConfigValidator {
                         .isBlank()) {
             return new ApiError(
                     Errors.INVALID_REQUEST,
-                    "max.connections.per.ip=0 would let nobody in. Set max.connections.per.ip.overrides with it.");
+                    "max.connections.per.ip=0 would reject all connections. Set"
+                            + " max.connections.per.ip.overrides with it.");
         }
         if (!fixed.isEmpty()) {
             return new ApiError(
@@ -236,7 +237,7 @@ public final class KnownConfigValidator implements ConfigValidator {
 
     private static @Nullable ApiError clientMetrics(String subscription, Map<String, String> overrides) {
         if (subscription.isEmpty()) {
-            return new ApiError(Errors.INVALID_REQUEST, "Client metrics subscriptions have a name: give it one.");
+            return new ApiError(Errors.INVALID_REQUEST, "A client metrics subscription needs a name.");
         }
         ApiError error =
                 check("client metrics", ClientMetricsConfigKeys.SCHEMA, ClientMetricsConfigKeys.ALL, overrides);
@@ -290,7 +291,7 @@ public final class KnownConfigValidator implements ConfigValidator {
         if (standing instanceof Standing.Later(String reason)
                 && !value.equals(key.defaultValue())
                 && !value.equals("")) {
-            return new ApiError(errorCode, "Configuration " + key.name() + " cannot be honoured: " + reason);
+            return new ApiError(errorCode, "Configuration " + key.name() + " is not supported: " + reason);
         }
         return null;
     }

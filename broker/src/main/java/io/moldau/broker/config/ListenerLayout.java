@@ -187,7 +187,7 @@ final class ListenerLayout {
                         + ", which is not in listeners. Add it there or remove it here.");
             }
             if (endpoint.host().equals("0.0.0.0") || endpoint.host().equals("::")) {
-                throw new ConfigException("advertised.listeners has " + endpoint + ": nobody can connect to "
+                throw new ConfigException("advertised.listeners has " + endpoint + ": clients cannot connect to "
                         + endpoint.host() + ". Name the host clients can reach.");
             }
         }

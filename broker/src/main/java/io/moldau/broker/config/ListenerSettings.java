@@ -99,7 +99,7 @@ public final class ListenerSettings {
         }
         if (known.standing() instanceof KnownKey.Standing.Later(String reason)) {
             throw new ConfigException(
-                    "Configuration " + setting + " cannot be honoured: " + reason + " Remove the setting.");
+                    "Configuration " + setting + " is not supported: " + reason + " Remove the setting.");
         }
     }
 

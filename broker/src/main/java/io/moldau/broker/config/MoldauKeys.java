@@ -22,39 +22,40 @@ public final class MoldauKeys {
                     "moldau.cluster.id",
                     ConfigType.string().checked(NodeConfig::reasonAgainstClusterId, "22 characters of URL-safe base64"))
             .importance(LOW)
-            .describedAs(
-                    "Id of the cluster this node belongs to. Unset, the data directory's word counts; a node without a"
-                            + " past asks the controllers, a node alone draws one, and the first voters of a cluster"
-                            + " derive one from `controller.quorum.voters`.");
+            .describedAs("Id of the cluster that this node belongs to. Unset, the id in the data directory"
+                    + " applies; a new node asks the controllers, a single node generates one, and the"
+                    + " first voters of a cluster derive one from `controller.quorum.voters`.");
 
     public static final ConfigKey<String> PRODUCE_VALIDATION = ConfigKey.of(
                     "moldau.produce.validation", ConfigType.oneOf("header", "full"))
             .defaultTo("header")
-            .describedAs("Which compressed batches are decompressed and checked record by record. `full`: all, as "
-                    + "in Kafka. `header`: the first 8 of each connection, those with an unset or implausible header, "
-                    + "all of a connection that has sent a wrong one, and those whose topic needs it.");
+            .describedAs("Which compressed batches are decompressed and validated record by record. `full`:"
+                    + " all, as in Kafka. `header`: the first 8 of each connection, those with an unset or"
+                    + " implausible header, all of a connection that has sent an invalid one, and those"
+                    + " whose topic needs it.");
 
     public static final ConfigKey<Long> TAIL_CACHE_BYTES = ConfigKey.of(
                     "moldau.tail.cache.bytes", ConfigType.longAtLeast(-1))
             .defaultTo(-1L)
-            .describedAs(
-                    "Memory for the newest records of partitions that are read at their end, so that many "
-                            + "consumers share one copy; -1 takes an eighth of the heap's size up to 32 MiB, and above a heap of 1 GiB a 32nd up to 256 MiB.");
+            .describedAs("Size of the cache of the newest records, which consumers at the end of a partition"
+                    + " share. -1 is an eighth of the heap up to 32 MiB, and above a heap of 1 GiB a 32nd"
+                    + " up to 256 MiB.");
 
     public static final ConfigKey<Integer> TAIL_CACHE_PARTITION_BYTES = ConfigKey.of(
                     "moldau.tail.cache.partition.bytes", ConfigType.intAtLeast(0))
             .defaultTo(131_072)
             .importance(LOW)
-            .describedAs("Most of that memory for one partition.");
+            .describedAs("Maximum size of the tail cache for one partition.");
 
     public static final ConfigKey<String> ADMIN_LISTENER = ConfigKey.of(
                     "admin.listener",
                     ConfigType.string()
                             .checked(MoldauKeys::reasonAgainstAdminListener, "http://HOST:PORT, or empty for none"))
             .defaultTo("http://127.0.0.1:9644")
-            .describedAs("Where metrics, health, the console and the HTTP interface behind it are. Left unset, a free "
-                    + "port is taken if this one is in use, and the log says which; set, a port in use stops the "
-                    + "start. Port 0 takes a free one. Metrics and health are for everybody who reaches it.");
+            .describedAs("Address of the metrics, health checks, console and HTTP API. If it is unset and the"
+                    + " default port is in use, a free port is chosen and logged; if it is set, a port in"
+                    + " use stops the start. Port 0 chooses a free one. Metrics and health checks need no"
+                    + " authentication.");
 
     public static final ConfigKey<String> ADMIN_TOKEN = ConfigKey.of(
                     "admin.token",
@@ -65,17 +66,18 @@ public final class MoldauKeys {
                                             : "it must have at least " + SHORTEST_TOKEN + " characters",
                                     "empty, or " + SHORTEST_TOKEN + " characters and more"))
             .defaultTo("")
-            .describedAs(
-                    "What a browser's login (any name, this as the password) or a script's `Authorization: Bearer` says"
-                            + " to see all of the console and `/api/`. Empty, the users of the listeners log in there; where"
-                            + " there are none, it is for this machine only, without a login.");
+            .describedAs("Token for full access to the console and `/api/`: the password (with any user name)"
+                    + " in a browser, or `Authorization: Bearer` in a script. If it is empty, the"
+                    + " listeners' users authenticate there; without such users, access is from this"
+                    + " machine only, without authentication.");
 
     public static final ConfigKey<List<String>> ALLOW_ANONYMOUS_LISTENERS = ConfigKey.of(
                     "moldau.allow.anonymous.listeners", ConfigType.list())
             .defaultTo(List.of())
-            .describedAs("Names of listeners that let in everybody from other machines, without a login or a"
-                    + " certificate; `admin.listener` stands for that one without `admin.token` and users. One that does so and"
-                    + " is not named here stops the start. Listeners on loopback need no mention.");
+            .describedAs("Listeners that may accept connections from other machines without authentication;"
+                    + " `admin.listener` names the admin listener when it has neither `admin.token` nor"
+                    + " users. Any other such listener stops the start. Listeners on loopback need not be"
+                    + " listed.");
 
     public static final ConfigKey<Boolean> SHARE_STRICT_DELIVERY_COUNT = ConfigKey.of(
                     "moldau.share.strict.delivery.count", ConfigType.bool())
@@ -92,92 +94,89 @@ public final class MoldauKeys {
     public static final ConfigKey<Integer> METRICS_PARTITIONS = ConfigKey.of(
                     "moldau.metrics.max.partitions", ConfigType.intAtLeast(0))
             .defaultTo(20_000)
-            .describedAs("How many partitions have metrics of their own; 0 for none. What is left off is counted in "
-                    + "`moldau_metrics_left_off`.");
+            .describedAs("Maximum number of partitions with their own metrics; 0 for none. Omitted ones are"
+                    + " counted in `moldau_metrics_left_off`.");
 
     public static final ConfigKey<Integer> METRICS_TOPICS = ConfigKey.of(
                     "moldau.metrics.max.topics", ConfigType.intAtLeast(0))
             .defaultTo(5_000)
-            .describedAs("How many topics have metrics of their own; 0 for none. Traffic of the others is counted "
-                    + "together.");
+            .describedAs("Maximum number of topics with their own metrics; 0 for none. Traffic of the others"
+                    + " is aggregated.");
 
     public static final ConfigKey<Integer> METRICS_GROUPS = ConfigKey.of(
                     "moldau.metrics.max.groups", ConfigType.intAtLeast(0))
             .defaultTo(1_000)
-            .describedAs("How many groups of this node's coordinator have metrics of their own; 0 for none.");
+            .describedAs("Maximum number of this coordinator's groups with their own metrics; 0 for none.");
 
     public static final ConfigKey<Integer> METRICS_QUOTAS = ConfigKey.of(
                     "moldau.metrics.max.quotas", ConfigType.intAtLeast(0))
             .defaultTo(200)
             .importance(LOW)
-            .describedAs(
-                    "How many quotas of clients have metrics of their own: those that held back somebody most often; "
-                            + "0 for none.");
+            .describedAs("Maximum number of client quotas with their own metrics, those that throttled most"
+                    + " often first; 0 for none.");
 
     public static final ConfigKey<Integer> METRICS_GROUP_PARTITIONS = ConfigKey.of(
                     "moldau.metrics.max.group.partitions", ConfigType.intAtLeast(0))
             .defaultTo(20_000)
             .importance(LOW)
-            .describedAs("For how many partitions of groups, over all groups, lag is told.");
+            .describedAs("Maximum number of partitions with a lag metric, over all groups.");
 
     public static final ConfigKey<Integer> METRICS_CLIENTS = ConfigKey.of(
                     "moldau.metrics.max.clients", ConfigType.intAtLeast(0))
             .defaultTo(1_000)
             .importance(LOW)
-            .describedAs("How many clients are told with the metrics they push (KIP-714); 0 for none.");
+            .describedAs("Maximum number of clients whose pushed metrics (KIP-714) are exported; 0 for none.");
 
     public static final ConfigKey<Integer> METRICS_CLIENT_SERIES = ConfigKey.of(
                     "moldau.metrics.max.client.series", ConfigType.intAtLeast(0))
             .defaultTo(10_000)
             .importance(LOW)
-            .describedAs("How many series all of these have together; one client has at most a tenth.");
+            .describedAs("Maximum number of series of pushed client metrics; one client gets at most a tenth.");
 
     public static final ConfigKey<Long> STORAGE_SHORT_BYTES = ConfigKey.of(
                     "moldau.storage.short.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
-            .describedAs("With less than this free where a log directory is, topics over their "
-                    + "`moldau.storage.budget.bytes` take no records, and retention works at once, until half as much "
-                    + "again is free. -1 takes a tenth of the disk, at most 5 GiB.");
+            .describedAs("Free disk space below which a log directory counts as low: topics over their"
+                    + " `moldau.storage.budget.bytes` reject records and retention runs at once, until 1.5"
+                    + " times as much is free. -1 is a tenth of the disk, at most 5 GiB.");
 
     public static final ConfigKey<Long> STORAGE_FULL_BYTES = ConfigKey.of(
                     "moldau.storage.full.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
-            .describedAs("With less than this free its partitions take no records of clients, who get"
-                    + " KAFKA_STORAGE_ERROR and try again; everything else goes on. -1 takes a twentieth of"
-                    + " the disk, at most 1 GiB; 0 refuses only what the disk refuses.");
+            .describedAs("Free disk space below which a log directory counts as full: produce requests get the"
+                    + " retriable KAFKA_STORAGE_ERROR, and everything else continues. -1 is a twentieth of"
+                    + " the disk, at most 1 GiB; 0 rejects only writes that fail.");
 
     public static final ConfigKey<Long> STORAGE_RESERVE_BYTES = ConfigKey.of(
                     "moldau.storage.reserve.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
             .importance(LOW)
-            .describedAs(
-                    "Room kept ahead where logs and metadata are, as files named `.moldau-reserve`, and given up when "
-                            + "nothing else is free, so that the node can write what it must; the last quarter is for "
-                            + "a start on a full disk. -1 takes a 32nd of the "
-                            + "disk, at most 8 MiB; 0 keeps none.");
+            .describedAs("Disk space reserved beside logs and metadata in files named `.moldau-reserve`, and"
+                    + " released when the disk is full so that essential writes succeed; the last quarter"
+                    + " is for a start on a full disk. -1 is a 32nd of the disk, at most 8 MiB; 0 reserves"
+                    + " none.");
 
     public static final ConfigKey<String> DURABILITY = ConfigKey.of(
                     "moldau.durability", ConfigType.oneOf("replicated", "flushed"))
             .defaultTo("replicated")
-            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all"
-                    + " in-sync replicas have it, as in Kafka; `flushed`, when all of them have forced it to"
-                    + " the disk, so that it survives a power cut. With acks=1 the answer comes when the"
-                    + " leader has it in its log. Set it alike on brokers and controllers.");
+            .describedAs("When a record is committed, and a write with acks=all acknowledged: `replicated`,"
+                    + " when all in-sync replicas have it, as in Kafka; `flushed`, when all of them have"
+                    + " fsynced it, so that it survives a power loss. With acks=1 the leader responds once"
+                    + " it has appended it. Use one value on brokers and controllers.");
 
     public static final ConfigKey<Integer> FLUSH_THREADS = ConfigKey.of(
                     "moldau.flush.threads.per.data.dir", ConfigType.intBetween(1, 64))
             .defaultTo(4)
             .importance(LOW)
-            .describedAs("How many partitions of one log directory are forced to the disk at a time where "
-                    + "`moldau.durability` is `flushed`.");
+            .describedAs("Number of concurrent fsyncs per log directory for topics whose `moldau.durability`"
+                    + " is `flushed`.");
 
     public static final ConfigKey<Long> READ_CHECK_INTERVAL_MS = ConfigKey.of(
                     "moldau.read.check.interval.ms", ConfigType.longAtLeast(0))
             .defaultTo(3_600_000L)
             .importance(LOW)
-            .describedAs("How long records that were checked against their checksums, or written by this process, are "
-                    + "given to readers without another check. The first read after that checks them again, before "
-                    + "anybody gets them.");
+            .describedAs("How long records that passed their checksum, or that this process wrote, are served"
+                    + " without another check. The first read after that verifies them again.");
 
     public static final ConfigKey<Long> PRODUCER_ID_MIN_IDLE_MS = ConfigKey.of(
                     "moldau.producer.id.min.idle.ms", ConfigType.longAtLeast(0))
@@ -199,15 +198,14 @@ public final class MoldauKeys {
                     "moldau.scrub.max.bytes.per.second", ConfigType.longAtLeast(0))
             .defaultTo(20_971_520L)
             .importance(LOW)
-            .describedAs(
-                    "How fast the logs are read in the background to find damaged files, which are then mended from "
-                            + "another replica in sync; 0 mends only what readers find.");
+            .describedAs("Rate at which logs are scrubbed in the background for corrupt segments, which are"
+                    + " then repaired from an in-sync replica; 0 repairs only what fetches find.");
 
     public static final ConfigKey<Long> SCRUB_INTERVAL_MS = ConfigKey.of(
                     "moldau.scrub.interval.ms", ConfigType.longAtLeast(1_000))
             .defaultTo(604_800_000L)
             .importance(LOW)
-            .describedAs("How long after the beginning of one such pass over all logs the next one begins.");
+            .describedAs("Time between the starts of two scrubs of all logs.");
 
     public static final ConfigKey<String> SSL_ENGINE = ConfigKey.of(
                     "moldau.ssl.engine", ConfigType.oneOf("auto", "openssl", "jvm"))
@@ -221,13 +219,13 @@ public final class MoldauKeys {
                     "moldau.login.timeout.ms", ConfigType.longAtLeast(1))
             .defaultTo(30_000L)
             .importance(LOW)
-            .describedAs("How long a client may take to log in before its connection is closed.");
+            .describedAs("How long a client may take to authenticate before its connection is closed.");
 
     public static final ConfigKey<String> INITIAL_SCRAM_USERS = ConfigKey.of(
                     "moldau.initial.scram.users", ConfigType.password())
-            .describedAs("Users that a new cluster has from its first moment, in the form of `kafka-storage format "
-                    + "--add-scram`: `SCRAM-SHA-512=[name=alice,password=...]`, several separated by `;`. The first "
-                    + "active controller writes them; later it is ignored.");
+            .describedAs("SCRAM users of a new cluster, in the form of `kafka-storage format --add-scram`:"
+                    + " `SCRAM-SHA-512=[name=alice,password=...]`, separated by `;`. The first active"
+                    + " controller writes them; later the setting is ignored.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(

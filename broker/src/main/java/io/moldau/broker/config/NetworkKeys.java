@@ -19,14 +19,13 @@ public final class NetworkKeys {
     public static final ConfigKey<List<String>> ADVERTISED_LISTENERS = ConfigKey.of(
                     "advertised.listeners", ConfigType.list())
             .importance(HIGH)
-            .describedAs("The addresses clients and other brokers are told to connect to. Unset, those of "
-                    + "`listeners`.");
+            .describedAs("The addresses that clients and other brokers connect to. Unset, those of" + " `listeners`.");
 
     public static final ConfigKey<String> LISTENER_SECURITY_PROTOCOL_MAP = ConfigKey.of(
                     "listener.security.protocol.map", ConfigType.string())
             .defaultTo("PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL")
             .importance(LOW)
-            .describedAs("Which security protocol each listener name speaks, as `NAME:PROTOCOL`.");
+            .describedAs("The security protocol of each listener name, as `NAME:PROTOCOL`.");
 
     public static final ConfigKey<String> INTER_BROKER_LISTENER_NAME = ConfigKey.of(
                     "inter.broker.listener.name", ConfigType.string())
@@ -58,12 +57,12 @@ public final class NetworkKeys {
 
     public static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of("max.connections", ConfigType.intAtLeast(0))
             .defaultTo(Integer.MAX_VALUE)
-            .describedAs("Most connections a broker accepts at a time.");
+            .describedAs("Maximum number of connections a broker accepts at a time.");
 
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = ConfigKey.of(
                     "max.connections.per.ip", ConfigType.intAtLeast(0))
             .defaultTo(Integer.MAX_VALUE)
-            .describedAs("Most connections accepted from one address.");
+            .describedAs("Maximum number of connections accepted from one address.");
 
     public static final ConfigKey<String> MAX_CONNECTIONS_PER_IP_OVERRIDES = ConfigKey.of(
                     "max.connections.per.ip.overrides", ConfigType.string())
@@ -73,14 +72,14 @@ public final class NetworkKeys {
     public static final ConfigKey<Integer> MAX_CONNECTION_CREATION_RATE = ConfigKey.of(
                     "max.connection.creation.rate", ConfigType.intAtLeast(0))
             .defaultTo(Integer.MAX_VALUE)
-            .describedAs("Most new connections a broker accepts per second.");
+            .describedAs("Maximum number of new connections a broker accepts per second.");
 
     public static final ConfigKey<Integer> NUM_NETWORK_THREADS = ConfigKey.of(
                     "num.network.threads", ConfigType.intAtLeast(1))
             .defaultTo(3)
             .importance(HIGH)
-            .describedAs(
-                    "Number of event loops that read, handle and answer requests; unset, one per processor core, and at most one for each 16 MiB of direct memory.");
+            .describedAs("Number of event loops that read and handle requests and send responses; unset, one"
+                    + " per processor core, and at most one for each 16 MiB of direct memory.");
 
     public static final ConfigKey<Integer> BACKGROUND_THREADS = ConfigKey.of(
                     "background.threads", ConfigType.intAtLeast(1))
@@ -91,13 +90,13 @@ public final class NetworkKeys {
     public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = ConfigKey.of(
                     "queued.max.request.bytes", ConfigType.anyLong())
             .defaultTo(-1L)
-            .describedAs(
-                    "Most bytes of clients' requests being received or appended before the node stops reading from producers; -1 takes a quarter of direct memory.");
+            .describedAs("Maximum bytes of clients' requests being received or appended before the node stops"
+                    + " reading from producers; -1 takes a quarter of direct memory.");
 
     public static final ConfigKey<Integer> SOCKET_LISTEN_BACKLOG_SIZE = ConfigKey.of(
                     "socket.listen.backlog.size", ConfigType.intAtLeast(1))
             .defaultTo(50)
-            .describedAs("Most connections the kernel keeps waiting to be accepted.");
+            .describedAs("Maximum number of connections the kernel keeps waiting to be accepted.");
 
     public static final ConfigKey<Integer> SOCKET_RECEIVE_BUFFER_BYTES = ConfigKey.of(
                     "socket.receive.buffer.bytes", ConfigType.anyInt())
@@ -123,13 +122,13 @@ public final class NetworkKeys {
     public static final ConfigKey<Integer> MAX_REQUEST_PARTITION_SIZE_LIMIT = ConfigKey.of(
                     "max.request.partition.size.limit", ConfigType.intAtLeast(1))
             .defaultTo(2000)
-            .describedAs("Most partitions one answer to DescribeTopicPartitions names.");
+            .describedAs("Maximum number of partitions in one DescribeTopicPartitions response.");
 
     public static final ConfigKey<Integer> REQUEST_TIMEOUT_MS = ConfigKey.of("request.timeout.ms", ConfigType.anyInt())
             .defaultTo(30_000)
             .importance(HIGH)
-            .describedAs("How long a request of this node to another waits for its answer, and a transaction's end for "
-                    + "its replication.");
+            .describedAs("Timeout of a request from this node to another, and of the replication of a"
+                    + " transaction marker.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
@@ -155,7 +154,7 @@ public final class NetworkKeys {
                             ConfigKey.of("num.io.threads", ConfigType.intAtLeast(1))
                                     .defaultTo(8)
                                     .importance(HIGH)
-                                    .describedAs("Number of threads that handle requests in the reference."),
+                                    .describedAs("Number of threads that handle requests in Apache Kafka."),
                             Reasons.NO_HANDOFF)
                     .clusterWide(),
             KnownKey.used(BACKGROUND_THREADS),
@@ -163,21 +162,21 @@ public final class NetworkKeys {
                     ConfigKey.of("queued.max.requests", ConfigType.intAtLeast(1))
                             .defaultTo(500)
                             .importance(HIGH)
-                            .describedAs("Most requests that may be in progress before the node stops reading from its"
-                                    + " connections."),
+                            .describedAs(
+                                    "Maximum number of requests that may be in progress before the node stops reading"
+                                            + " from its connections."),
                     Reasons.BOUNDED),
             KnownKey.used(QUEUED_MAX_REQUEST_BYTES),
             KnownKey.used(REQUEST_TIMEOUT_MS),
             KnownKey.accepted(
                     ConfigKey.of("socket.connection.setup.timeout.max.ms", ConfigType.anyLong())
                             .defaultTo(30_000L)
-                            .describedAs("Upper bound of the growing time a connection to another node may take to come"
-                                    + " up."),
+                            .describedAs("Maximum of the growing timeout for connecting to another node."),
                     Reasons.PEERS),
             KnownKey.accepted(
                     ConfigKey.of("socket.connection.setup.timeout.ms", ConfigType.anyLong())
                             .defaultTo(10_000L)
-                            .describedAs("How long a connection to another node may take to come up at the first try."),
+                            .describedAs("Initial timeout for connecting to another node."),
                     Reasons.PEERS),
             KnownKey.used(SOCKET_LISTEN_BACKLOG_SIZE),
             KnownKey.used(SOCKET_RECEIVE_BUFFER_BYTES),

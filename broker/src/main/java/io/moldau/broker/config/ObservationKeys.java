@@ -22,38 +22,38 @@ public final class ObservationKeys {
                             ConfigKey.of("metric.reporters", ConfigType.list())
                                     .defaultTo(List.of("org.apache.kafka.common.metrics.JmxReporter"))
                                     .importance(LOW)
-                                    .describedAs("Classes that report metrics in the reference."),
+                                    .describedAs("Classes that report metrics in Apache Kafka."),
                             Reasons.OBSERVE)
                     .clusterWide(),
             KnownKey.accepted(
                     ConfigKey.of("metrics.num.samples", ConfigType.intAtLeast(1))
                             .defaultTo(2)
                             .importance(LOW)
-                            .describedAs("Number of samples the reference keeps per metric."),
+                            .describedAs("Number of samples Apache Kafka keeps per metric."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("metrics.recording.level", ConfigType.string())
                             .defaultTo("INFO")
                             .importance(LOW)
-                            .describedAs("Finest level of metrics the reference records."),
+                            .describedAs("Finest level of metrics Apache Kafka records."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("metrics.sample.window.ms", ConfigType.longAtLeast(1L))
                             .defaultTo(30_000L)
                             .importance(LOW)
-                            .describedAs("Length of one sample of the reference's metrics."),
+                            .describedAs("Length of one sample of Apache Kafka's metrics."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("kafka.metrics.polling.interval.secs", ConfigType.intAtLeast(1))
                             .defaultTo(10)
                             .importance(LOW)
-                            .describedAs("How often the reference's older metric reporters run."),
+                            .describedAs("How often Apache Kafka's older metric reporters run."),
                     Reasons.OBSERVE),
             KnownKey.accepted(
                     ConfigKey.of("kafka.metrics.reporters", ConfigType.list())
                             .defaultTo(List.of())
                             .importance(LOW)
-                            .describedAs("Older metric reporters of the reference."),
+                            .describedAs("Older metric reporters of Apache Kafka."),
                     Reasons.OBSERVE),
             KnownKey.used(TELEMETRY_MAX_BYTES));
 

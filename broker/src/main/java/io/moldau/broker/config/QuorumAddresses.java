@@ -45,9 +45,10 @@ final class QuorumAddresses {
             servers.add(Listeners.hostPort("controller.quorum.bootstrap.servers", text));
         }
         if (voters.isEmpty() && servers.isEmpty() && !controller) {
-            throw new ConfigException("process.roles has no controller, so this node must be told where the controllers"
-                    + " are. Set controller.quorum.bootstrap.servers to host:port of some of them, or"
-                    + " controller.quorum.voters to id@host:port of all.");
+            throw new ConfigException(
+                    "process.roles has no controller, so this node needs the controllers' addresses. Set"
+                            + " controller.quorum.bootstrap.servers to host:port of some of them, or"
+                            + " controller.quorum.voters to id@host:port of all.");
         }
         return List.copyOf(servers);
     }

@@ -12,12 +12,12 @@ public final class ReplicationKeys {
     public static final ConfigKey<Integer> FETCH_MAX_BYTES = ConfigKey.of(
                     "fetch.max.bytes", ConfigType.intAtLeast(1024))
             .defaultTo(57_671_680)
-            .describedAs("Most bytes one fetch is answered with.");
+            .describedAs("Maximum bytes of one fetch response.");
 
     public static final ConfigKey<Integer> MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS = ConfigKey.of(
                     "max.incremental.fetch.session.cache.slots", ConfigType.intAtLeast(0))
             .defaultTo(1000)
-            .describedAs("Most incremental fetch sessions kept at a time.");
+            .describedAs("Maximum number of incremental fetch sessions kept at a time.");
 
     public static final ConfigKey<String> REPLICA_SELECTOR_CLASS = ConfigKey.of(
                     "replica.selector.class", ConfigType.string())
@@ -34,40 +34,40 @@ public final class ReplicationKeys {
                     "replica.lag.time.max.ms", ConfigType.anyLong())
             .defaultTo(30_000L)
             .importance(HIGH)
-            .describedAs("How long a follower may lag before it leaves the in-sync set.");
+            .describedAs("How long a follower may lag before it leaves the ISR.");
 
     public static final ConfigKey<Integer> REPLICA_FETCH_BACKOFF_MS = ConfigKey.of(
                     "replica.fetch.backoff.ms", ConfigType.intAtLeast(0))
             .defaultTo(1000)
-            .describedAs("Pause of a follower after a failed fetch.");
+            .describedAs("Backoff of a follower after a failed fetch.");
 
     public static final ConfigKey<Integer> REPLICA_FETCH_MAX_BYTES = ConfigKey.of(
                     "replica.fetch.max.bytes", ConfigType.intAtLeast(0))
             .defaultTo(1_048_576)
-            .describedAs("Most bytes a follower fetches per partition.");
+            .describedAs("Maximum bytes a follower fetches per partition.");
 
     public static final ConfigKey<Integer> REPLICA_FETCH_MIN_BYTES = ConfigKey.of(
                     "replica.fetch.min.bytes", ConfigType.anyInt())
             .defaultTo(1)
             .importance(HIGH)
-            .describedAs("Fewest bytes a follower's fetch waits for.");
+            .describedAs("Minimum bytes that a follower's fetch waits for.");
 
     public static final ConfigKey<Integer> REPLICA_FETCH_RESPONSE_MAX_BYTES = ConfigKey.of(
                     "replica.fetch.response.max.bytes", ConfigType.intAtLeast(0))
             .defaultTo(10_485_760)
-            .describedAs("Most bytes one fetch of a follower is answered with.");
+            .describedAs("Maximum bytes of one fetch response to a follower.");
 
     public static final ConfigKey<Integer> REPLICA_FETCH_WAIT_MAX_MS = ConfigKey.of(
                     "replica.fetch.wait.max.ms", ConfigType.anyInt())
             .defaultTo(500)
             .importance(HIGH)
-            .describedAs("Longest time a follower's fetch waits at the leader.");
+            .describedAs("Maximum time a follower's fetch waits at the leader.");
 
     public static final ConfigKey<Integer> REPLICA_SOCKET_TIMEOUT_MS = ConfigKey.of(
                     "replica.socket.timeout.ms", ConfigType.anyInt())
             .defaultTo(30_000)
             .importance(HIGH)
-            .describedAs("Socket time-out of a follower's connection.");
+            .describedAs("Socket timeout of a follower's connection.");
 
     public static final ConfigKey<Integer> NUM_REPLICA_FETCHERS = ConfigKey.of(
                     "num.replica.fetchers", ConfigType.intAtLeast(1))
@@ -88,20 +88,17 @@ public final class ReplicationKeys {
             KnownKey.accepted(
                     ConfigKey.of("fetch.purgatory.purge.interval.requests", ConfigType.anyInt())
                             .defaultTo(1000)
-                            .describedAs(
-                                    "How often the reference sweeps fetches that have ended from its waiting list."),
+                            .describedAs("How often Apache Kafka purges its fetch purgatory."),
                     Reasons.WHEEL),
             KnownKey.accepted(
                     ConfigKey.of("producer.purgatory.purge.interval.requests", ConfigType.anyInt())
                             .defaultTo(1000)
-                            .describedAs(
-                                    "How often the reference sweeps produces that have ended from its waiting list."),
+                            .describedAs("How often Apache Kafka purges its produce purgatory."),
                     Reasons.WHEEL),
             KnownKey.accepted(
                     ConfigKey.of("delete.records.purgatory.purge.interval.requests", ConfigType.anyInt())
                             .defaultTo(1)
-                            .describedAs(
-                                    "How often the reference sweeps record deletions that have ended from its waiting list."),
+                            .describedAs("How often Apache Kafka purges its DeleteRecords purgatory."),
                     Reasons.WHEEL),
             KnownKey.used(REPLICA_SELECTOR_CLASS),
             KnownKey.used(REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),

@@ -14,20 +14,20 @@ public final class SaslKeys {
     private static final String NO_ASSERTIONS =
             "Nodes get tokens by client credentials or from a file, not by assertions.";
     private static final String TOKENS_BY_LOGIN =
-            "A node gets a token when a login needs one, and tries again with its next connection.";
-    private static final String NO_KINIT = "The JDK gets tickets with the key tab; no program is run for that.";
+            "A node requests a token when it needs to authenticate, and retries with its next" + " connection.";
+    private static final String NO_KINIT = "The JDK gets tickets with the keytab; no program is run for that.";
 
     public static final ConfigKey<Long> CONNECTIONS_MAX_REAUTH_MS = ConfigKey.of(
                     "connections.max.reauth.ms", ConfigType.anyLong())
             .defaultTo(0L)
-            .describedAs("Longest life of a SASL session before the client must authenticate again; 0 is no limit. Per"
-                    + " listener and mechanism, if prefixed so.");
+            .describedAs("Maximum lifetime of a SASL session before the client must re-authenticate; 0 is no"
+                    + " limit. Can be set per listener and mechanism.");
 
     public static final ConfigKey<Long> TOKEN_EXPIRY_CHECK_INTERVAL_MS = ConfigKey.of(
                     "delegation.token.expiry.check.interval.ms", ConfigType.longAtLeast(1L))
             .defaultTo(3_600_000L)
             .importance(LOW)
-            .describedAs("How often expired delegation tokens are looked for.");
+            .describedAs("How often expired delegation tokens are removed.");
 
     public static final ConfigKey<Long> TOKEN_EXPIRY_TIME_MS = ConfigKey.of(
                     "delegation.token.expiry.time.ms", ConfigType.longAtLeast(1L))
@@ -41,8 +41,8 @@ public final class SaslKeys {
 
     public static final ConfigKey<String> TOKEN_SECRET_KEY = ConfigKey.of(
                     "delegation.token.secret.key", ConfigType.password())
-            .describedAs("Secret by which delegation tokens are made and checked, the same on all nodes. Unset, there "
-                    + "are no tokens.");
+            .describedAs("Secret that signs and verifies delegation tokens, the same on all nodes. Unset,"
+                    + " delegation tokens are disabled.");
 
     public static final ConfigKey<List<String>> ENABLED_MECHANISMS = ConfigKey.of(
                     "sasl.enabled.mechanisms", ConfigType.list())
@@ -51,9 +51,9 @@ public final class SaslKeys {
                     "SASL mechanisms a listener accepts: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI.");
 
     public static final ConfigKey<String> JAAS_CONFIG = ConfigKey.of("sasl.jaas.config", ConfigType.password())
-            .describedAs(
-                    "Login settings in JAAS form: users of PLAIN (`user_NAME=\"password\"`), and as whom this node"
-                            + " logs in at others (`username`, `password`), or its key tab for GSSAPI. Per listener and mechanism, if prefixed so.");
+            .describedAs("JAAS configuration: the users of PLAIN (`user_NAME=\"password\"`), and the"
+                    + " credentials with which this node authenticates to others (`username` and"
+                    + " `password`, or a keytab for GSSAPI). Can be set per listener and mechanism.");
 
     public static final ConfigKey<String> KERBEROS_SERVICE_NAME = ConfigKey.of(
                     "sasl.kerberos.service.name", ConfigType.string())
@@ -64,36 +64,38 @@ public final class SaslKeys {
     public static final ConfigKey<List<String>> KERBEROS_RULES = ConfigKey.of(
                     "sasl.kerberos.principal.to.local.rules", ConfigType.list())
             .defaultTo(List.of("DEFAULT"))
-            .describedAs(
-                    "Rules that turn Kerberos principals into users' names; the first that is about a principal counts:"
-                            + " `DEFAULT`, or `RULE:[N:FORMAT](ONLY)s/FROM/TO/g/L`.");
+            .describedAs("Rules that map Kerberos principals to user names; the first that matches applies:"
+                    + " `DEFAULT`, or `RULE:[N:FORMAT](ONLY)s/FROM/TO/g/L`.");
 
     public static final ConfigKey<Long> KERBEROS_MIN_TIME_BEFORE_RELOGIN = ConfigKey.of(
                     "sasl.kerberos.min.time.before.relogin", ConfigType.anyLong())
             .defaultTo(60_000L)
-            .describedAs("Shortest time between two requests for a new ticket while the node's old one is still good.");
+            .describedAs("Minimum time between two requests for a new ticket while the node's current one is"
+                    + " still valid.");
 
     public static final ConfigKey<Double> KERBEROS_RENEW_JITTER = ConfigKey.of(
                     "sasl.kerberos.ticket.renew.jitter", ConfigType.anyDouble())
             .defaultTo(0.05)
-            .describedAs("Random part that is added to `sasl.kerberos.ticket.renew.window.factor`.");
+            .describedAs("Jitter added to `sasl.kerberos.ticket.renew.window.factor`.");
 
     public static final ConfigKey<Double> KERBEROS_RENEW_WINDOW = ConfigKey.of(
                     "sasl.kerberos.ticket.renew.window.factor", ConfigType.anyDouble())
             .defaultTo(0.8)
-            .describedAs("Share of its ticket's life after which a node gets a new one, with its next login.");
+            .describedAs("Fraction of its ticket's lifetime after which a node gets a new one, when it next"
+                    + " authenticates.");
 
     public static final ConfigKey<String> CONTROLLER_MECHANISM = ConfigKey.of(
                     "sasl.mechanism.controller.protocol", ConfigType.string())
             .defaultTo("GSSAPI")
             .importance(HIGH)
-            .describedAs("SASL mechanism by which nodes log in at controllers: PLAIN or GSSAPI.");
+            .describedAs(
+                    "SASL mechanism with which nodes authenticate to controllers: PLAIN, OAUTHBEARER or" + " GSSAPI.");
 
     public static final ConfigKey<String> INTER_BROKER_MECHANISM = ConfigKey.of(
                     "sasl.mechanism.inter.broker.protocol", ConfigType.string())
             .defaultTo("GSSAPI")
-            .describedAs(
-                    "SASL mechanism by which brokers log in at each other: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or GSSAPI.");
+            .describedAs("SASL mechanism with which brokers authenticate to each other: PLAIN, SCRAM-SHA-256,"
+                    + " SCRAM-SHA-512, OAUTHBEARER or GSSAPI.");
 
     public static final ConfigKey<Boolean> ALLOW_UNVERIFIED_AUDIENCE = ConfigKey.of(
                     "sasl.oauthbearer.allow.unverified.audience", ConfigType.bool())
@@ -109,7 +111,7 @@ public final class SaslKeys {
                     "sasl.oauthbearer.clock.skew.seconds", ConfigType.anyInt())
             .defaultTo(30)
             .importance(LOW)
-            .describedAs("Difference allowed between the clocks of identity provider and broker.");
+            .describedAs("Allowed clock skew between identity provider and broker.");
 
     public static final ConfigKey<List<String>> EXPECTED_AUDIENCE = ConfigKey.of(
                     "sasl.oauthbearer.expected.audience", ConfigType.list())
@@ -126,19 +128,19 @@ public final class SaslKeys {
                     "sasl.oauthbearer.jwks.endpoint.refresh.ms", ConfigType.anyLong())
             .defaultTo(3_600_000L)
             .importance(LOW)
-            .describedAs("How often the identity provider's keys are fetched anew.");
+            .describedAs("How often the identity provider's keys are refreshed.");
 
     public static final ConfigKey<Long> JWKS_RETRY_BACKOFF_MAX_MS = ConfigKey.of(
                     "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", ConfigType.anyLong())
             .defaultTo(10_000L)
             .importance(LOW)
-            .describedAs("Longest pause between two tries at fetching keys.");
+            .describedAs("Maximum backoff between attempts to fetch keys.");
 
     public static final ConfigKey<Long> JWKS_RETRY_BACKOFF_MS = ConfigKey.of(
                     "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", ConfigType.anyLong())
             .defaultTo(100L)
             .importance(LOW)
-            .describedAs("First pause between two tries at fetching keys.");
+            .describedAs("Initial backoff between attempts to fetch keys.");
 
     public static final ConfigKey<String> JWKS_URL = ConfigKey.of(
                     "sasl.oauthbearer.jwks.endpoint.url", ConfigType.string())
@@ -158,10 +160,8 @@ public final class SaslKeys {
 
     public static final ConfigKey<String> SERVER_CALLBACK_HANDLER = ConfigKey.of(
                     "sasl.server.callback.handler.class", ConfigType.className())
-            .describedAs(
-                    "Class that answers a SASL server's questions. Known without loading: Kafka's two validators for"
-                            + " OAUTHBEARER; naming `OAuthBearerUnsecuredValidatorCallbackHandler` accepts tokens without"
-                            + " signature.");
+            .describedAs("SASL server callback handler. Only Kafka's two validators for OAUTHBEARER are"
+                    + " supported; `OAuthBearerUnsecuredValidatorCallbackHandler` accepts unsigned tokens.");
 
     public static final ConfigKey<Integer> SERVER_MAX_RECEIVE_SIZE = ConfigKey.of(
                     "sasl.server.max.receive.size", ConfigType.anyInt())
@@ -170,13 +170,14 @@ public final class SaslKeys {
 
     public static final ConfigKey<String> LOGIN_CALLBACK_HANDLER = ConfigKey.of(
                     "sasl.login.callback.handler.class", ConfigType.className())
-            .describedAs("Class that answers the questions of a SASL login. Known without loading: Kafka's two for"
-                    + " OAUTHBEARER. Which tokens nodes show follows from `sasl.oauthbearer.token.endpoint.url`.");
+            .describedAs("SASL login callback handler. Only Kafka's two for OAUTHBEARER are supported."
+                    + " `sasl.oauthbearer.token.endpoint.url` decides which tokens nodes use.");
 
     public static final ConfigKey<String> TOKEN_ENDPOINT_URL = ConfigKey.of(
                     "sasl.oauthbearer.token.endpoint.url", ConfigType.string())
-            .describedAs("Where this node gets the tokens by which it logs in at others: an identity provider's"
-                    + " `https://` address, or `file:/` and a file that somebody renews.");
+            .describedAs("Source of the tokens with which this node authenticates to others: an identity"
+                    + " provider's `https://` URL, or a `file:/` URL of a file that another process"
+                    + " refreshes.");
 
     public static final ConfigKey<String> CLIENT_ID = ConfigKey.of(
                     "sasl.oauthbearer.client.credentials.client.id", ConfigType.string())
@@ -184,7 +185,7 @@ public final class SaslKeys {
 
     public static final ConfigKey<String> CLIENT_SECRET = ConfigKey.of(
                     "sasl.oauthbearer.client.credentials.client.secret", ConfigType.password())
-            .describedAs("The secret that goes with it.");
+            .describedAs("This node's client secret at the identity provider.");
 
     public static final ConfigKey<String> TOKEN_SCOPE = ConfigKey.of("sasl.oauthbearer.scope", ConfigType.string())
             .describedAs("Scope this node asks for with a token.");
@@ -192,7 +193,8 @@ public final class SaslKeys {
     public static final ConfigKey<Double> LOGIN_REFRESH_WINDOW = ConfigKey.of(
                     "sasl.login.refresh.window.factor", ConfigType.anyDouble())
             .defaultTo(0.8)
-            .describedAs("Share of a token's life after which this node's next login gets another one.");
+            .describedAs("Fraction of a token's lifetime after which this node gets a new one, when it next"
+                    + " authenticates.");
 
     public static final ConfigKey<Integer> LOGIN_CONNECT_TIMEOUT_MS = ConfigKey.of(
                     "sasl.login.connect.timeout.ms", ConfigType.anyInt())
@@ -243,7 +245,7 @@ public final class SaslKeys {
             KnownKey.used(KERBEROS_RENEW_JITTER).perBroker(),
             KnownKey.later(
                     ConfigKey.of("sasl.client.callback.handler.class", ConfigType.className())
-                            .describedAs("Class that answers a SASL client's questions."),
+                            .describedAs("SASL client callback handler."),
                     OTHERS_CLASS),
             KnownKey.accepted(
                     ConfigKey.of("sasl.kerberos.kinit.cmd", ConfigType.string())
@@ -251,7 +253,8 @@ public final class SaslKeys {
                             .describedAs("Path of the kinit command."),
                     NO_KINIT),
             KnownKey.later(
-                    ConfigKey.of("sasl.login.class", ConfigType.className()).describedAs("Class that logs in."),
+                    ConfigKey.of("sasl.login.class", ConfigType.className())
+                            .describedAs("Class that implements the SASL login."),
                     OTHERS_CLASS),
             KnownKey.accepted(
                     ConfigKey.of("sasl.login.refresh.buffer.seconds", ConfigType.anyShort())
@@ -261,24 +264,24 @@ public final class SaslKeys {
             KnownKey.accepted(
                     ConfigKey.of("sasl.login.refresh.min.period.seconds", ConfigType.anyShort())
                             .defaultTo((short) 60)
-                            .describedAs("Shortest time between two refreshes of a token."),
+                            .describedAs("Minimum time between two refreshes of a token."),
                     TOKENS_BY_LOGIN),
             KnownKey.accepted(
                     ConfigKey.of("sasl.login.refresh.window.jitter", ConfigType.anyDouble())
                             .defaultTo(0.05)
-                            .describedAs("Random part of the time at which a token is refreshed."),
+                            .describedAs("Jitter of the time at which a token is refreshed."),
                     TOKENS_BY_LOGIN),
             KnownKey.accepted(
                     ConfigKey.of("sasl.login.retry.backoff.max.ms", ConfigType.anyLong())
                             .defaultTo(10_000L)
                             .importance(LOW)
-                            .describedAs("Longest pause between two tries at an identity provider."),
+                            .describedAs("Maximum backoff between attempts to reach an identity provider."),
                     TOKENS_BY_LOGIN),
             KnownKey.accepted(
                     ConfigKey.of("sasl.login.retry.backoff.ms", ConfigType.anyLong())
                             .defaultTo(100L)
                             .importance(LOW)
-                            .describedAs("First pause between two tries at an identity provider."),
+                            .describedAs("Initial backoff between attempts to reach an identity provider."),
                     TOKENS_BY_LOGIN),
             KnownKey.later(
                     ConfigKey.of("sasl.oauthbearer.assertion.algorithm", ConfigType.oneOfIgnoringCase("ES256", "RS256"))

@@ -210,7 +210,7 @@ public record SaslLogins(
         List<String> names = settings.get(SaslKeys.ENABLED_MECHANISMS);
         if (names.isEmpty()) {
             throw new ConfigException("sasl.enabled.mechanisms is empty, but listener " + settings.name()
-                    + " takes SASL: nobody could log in. Name for example SCRAM-SHA-512.");
+                    + " uses SASL: no client could authenticate. Set it to SCRAM-SHA-512, for example.");
         }
         Map<String, Mechanism> mechanisms = new LinkedHashMap<>();
         for (String name : names) {
@@ -226,7 +226,7 @@ public record SaslLogins(
                 && (SECURED_VALIDATORS.contains(validator) || UNSECURED_VALIDATOR.equals(validator));
         if (!validator.isBlank() && !bearers) {
             throw new ConfigException("Configuration " + settings.nameOf(SaslKeys.SERVER_CALLBACK_HANDLER, mechanism)
-                    + "=" + validator + " cannot be honoured: " + Reasons.PLUGIN + " Remove the setting.");
+                    + "=" + validator + " is not supported: " + Reasons.PLUGIN + " Remove the setting.");
         }
         if (SCRAM.contains(mechanism)) {
             return new Kind.Scram();
@@ -241,7 +241,8 @@ public record SaslLogins(
                         required(settings, SaslKeys.KERBEROS_RULES, KERBEROS));
             default ->
                 throw new ConfigException("sasl.enabled.mechanisms has " + mechanism + " for listener "
-                        + settings.name() + ", which is not known. Known are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512,"
+                        + settings.name()
+                        + ", which is not known. Valid values are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512,"
                         + " OAUTHBEARER and GSSAPI.");
         };
     }
@@ -258,8 +259,9 @@ public record SaslLogins(
         }
         if (passwords.isEmpty()) {
             throw new ConfigException("sasl.enabled.mechanisms has PLAIN for listener " + settings.name()
-                    + ", but " + jaasName(settings, PLAIN) + " names no user: nobody could log in. Add"
-                    + " user_NAME=\"password\" to its PlainLoginModule.");
+                    + ", but " + jaasName(settings, PLAIN)
+                    + " names no user: no client could authenticate. Add user_NAME=\"password\" to its"
+                    + " PlainLoginModule.");
         }
         return new Kind.Plain(Map.copyOf(passwords));
     }
@@ -281,8 +283,8 @@ public record SaslLogins(
         if (!"true".equalsIgnoreCase(entry.option("useKeyTab"))
                 || "true".equalsIgnoreCase(entry.option("useTicketCache"))) {
             throw new ConfigException(
-                    jaas + " must have useKeyTab=true, and no ticket cache: clients' tickets are opened"
-                            + " with the keys of a key tab. Add useKeyTab=true keyTab=\"...\" to its Krb5LoginModule.");
+                    jaas + " must have useKeyTab=true, and no ticket cache: clients' tickets are decrypted with"
+                            + " the keys of a keytab. Add useKeyTab=true keyTab=\"...\" to its Krb5LoginModule.");
         }
         Map<String, String> options = new LinkedHashMap<>(entry.options());
         options.remove(SERVICE_NAME_OPTION);
@@ -300,8 +302,9 @@ public record SaslLogins(
         String named = service == null ? inModule : service;
         if (named != null && !named.equals(login.service())) {
             throw new ConfigException("sasl.kerberos.service.name=" + named + ", but this node's principal is "
-                    + login.principal() + " by " + login.setting() + ": other nodes could not log in here. Both must"
-                    + " begin with the same name.");
+                    + login.principal() + " by " + login.setting()
+                    + ": other nodes could not authenticate to this one. Both must begin with the same"
+                    + " name.");
         }
         return new PeerCredentials.Kerberos(
                 login,
@@ -316,7 +319,7 @@ public record SaslLogins(
         String handler = text(settings, SaslKeys.LOGIN_CALLBACK_HANDLER);
         if (!handler.isEmpty() && !LOGIN_HANDLERS.contains(handler)) {
             throw new ConfigException("Configuration " + settings.nameOf(SaslKeys.LOGIN_CALLBACK_HANDLER, BEARER) + "="
-                    + handler + " cannot be honoured: " + Reasons.PLUGIN + " Remove the setting.");
+                    + handler + " is not supported: " + Reasons.PLUGIN + " Remove the setting.");
         }
         JaasConfig.Entry entry = entry(settings, BEARER);
         Map<String, String> options = entry == null ? Map.of() : entry.options();
@@ -362,7 +365,8 @@ public record SaslLogins(
         String jaas = jaasName(settings, BEARER);
         String subject = claims.getOrDefault(required(settings, SaslKeys.SUBJECT_CLAIM), "");
         if (subject.isEmpty()) {
-            throw new ConfigException("This node has no token to log in by OAUTHBEARER at listener " + settings.name()
+            throw new ConfigException("This node has no token to authenticate with OAUTHBEARER on listener "
+                    + settings.name()
                     + ". Set sasl.oauthbearer.token.endpoint.url to an identity provider or a file; or, for tokens"
                     + " without signature, add unsecuredLoginStringClaim_sub=\"NODE\" to the login module of " + jaas
                     + ".");
@@ -370,14 +374,14 @@ public record SaslLogins(
         if (own != null
                 && Objects.requireNonNull(own.mechanisms().get(BEARER)).kind() instanceof Kind.Bearer(TokenRules rules)
                 && rules.jwksUrl() != null) {
-            throw new ConfigException(jaas + " makes tokens without signature, but listener " + settings.name()
-                    + " takes only signed ones: other nodes could not log in here. Set"
+            throw new ConfigException(jaas + " produces unsigned tokens, but listener " + settings.name()
+                    + " accepts only signed ones: other nodes could not authenticate to this one. Set"
                     + " sasl.oauthbearer.token.endpoint.url.");
         }
         String life = options.getOrDefault(UNSIGNED_LIFE, "3600");
         if (!life.matches("[1-9]\\d{0,8}")) {
             throw new ConfigException(
-                    jaas + " has " + UNSIGNED_LIFE + "=\"" + life + "\", which is no number of seconds.");
+                    jaas + " has " + UNSIGNED_LIFE + "=\"" + life + "\", which is not a number of seconds.");
         }
         return new PeerCredentials.Bearer(
                 subject, new TokenOrigin.Unsigned(Map.copyOf(claims), Long.parseLong(life)), renewAfter);
@@ -427,11 +431,11 @@ public record SaslLogins(
             }
             if (issuer == null && !isTrue(settings, SaslKeys.ALLOW_UNVERIFIED_ISSUER)) {
                 throw new ConfigException("sasl.oauthbearer.expected.issuer is not set" + listener
-                        + ". Set it, or sasl.oauthbearer.allow.unverified.issuer=true to accept tokens of any.");
+                        + ". Set it, or sasl.oauthbearer.allow.unverified.issuer=true to accept any issuer.");
             }
             if (audiences.isEmpty() && !isTrue(settings, SaslKeys.ALLOW_UNVERIFIED_AUDIENCE)) {
                 throw new ConfigException("sasl.oauthbearer.expected.audience is not set" + listener
-                        + ". Set it, or sasl.oauthbearer.allow.unverified.audience=true to accept tokens for others.");
+                        + ". Set it, or sasl.oauthbearer.allow.unverified.audience=true to accept any audience.");
             }
         }
         return new TokenRules(
@@ -470,7 +474,7 @@ public record SaslLogins(
         }
         if (own != null && !own.mechanisms().containsKey(mechanism)) {
             throw new ConfigException(mechanismKey + "=" + mechanism + " is not in sasl.enabled.mechanisms of listener "
-                    + settings.name() + ": other nodes could not log in here. Add it.");
+                    + settings.name() + ": other nodes could not authenticate to this one. Add it.");
         }
         if (mechanism.equals(KERBEROS)) {
             return kerberosCredentials(settings);
@@ -491,14 +495,14 @@ public record SaslLogins(
                         instanceof Kind.Plain(Map<String, String> passwords)
                 && !password.equals(passwords.get(user))) {
             throw new ConfigException(jaas + " has username=\"" + user + "\", but no user_" + user
-                    + " with the same password: other nodes could not log in here. Add it.");
+                    + " with the same password: other nodes could not authenticate to this one. Add it.");
         }
         return new PeerCredentials.Password(mechanism, user, password);
     }
 
     private static String reasonAgainst(String mechanism) {
         return SCRAM.contains(mechanism)
-                ? "the users of SCRAM are in the metadata, which a node gets only after it has logged in."
-                : "nodes do not log in by it.";
+                ? "SCRAM users are stored in the metadata, which a node gets only after it has" + " authenticated."
+                : "nodes cannot authenticate with it.";
     }
 }

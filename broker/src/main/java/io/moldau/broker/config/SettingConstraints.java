@@ -59,12 +59,13 @@ final class SettingConstraints {
         }
         if (config.voters().size() > 1) {
             throw new ConfigException("authorizer.class.name is set and super.users is empty: the controllers could not"
-                    + " elect one of them, because until they have the ACLs only super users may do anything. Set"
-                    + " super.users to the principals of controllers and brokers.");
+                    + " elect a leader, because only super users are authorized until the ACLs are loaded."
+                    + " Set super.users to the principals of controllers and brokers.");
         }
         if (!values.get(AuthorizerKeys.ALLOW_EVERYONE)) {
-            throw new ConfigException("authorizer.class.name is set and super.users is empty: nobody could make the"
-                    + " first ACL. Set super.users to an administrator's principal, for example User:admin.");
+            throw new ConfigException(
+                    "authorizer.class.name is set and super.users is empty: no principal could create the"
+                            + " first ACL. Set super.users to an administrator's principal, for example User:admin.");
         }
     }
 
@@ -112,7 +113,8 @@ final class SettingConstraints {
         if (values.get(heartbeat) >= values.get(session)) {
             throw new ConfigException(heartbeat.name() + "=" + values.get(heartbeat) + " is not less than "
                     + session.name() + "=" + values.get(session)
-                    + ": members would be removed between two heartbeats. Lower the one or raise the other.");
+                    + ": members would be removed between two heartbeats. Lower the first or raise the"
+                    + " second.");
         }
     }
 
@@ -128,7 +130,7 @@ final class SettingConstraints {
             throw new ConfigException("broker.session.timeout.ms=" + values.get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS)
                     + " is less than twice broker.heartbeat.interval.ms="
                     + values.get(ClusterKeys.BROKER_HEARTBEAT_INTERVAL_MS)
-                    + ": one late heartbeat would fence the broker. Raise the one or lower the other.");
+                    + ": one late heartbeat would fence the broker. Raise the first or lower the second.");
         }
     }
 
@@ -137,7 +139,7 @@ final class SettingConstraints {
         if (queued > 0 && queued < values.get(NetworkKeys.SOCKET_REQUEST_MAX_BYTES)) {
             throw new ConfigException("queued.max.request.bytes=" + queued + " is less than socket.request.max.bytes="
                     + values.get(NetworkKeys.SOCKET_REQUEST_MAX_BYTES)
-                    + ": the largest request could never be read. Raise the one or lower the other.");
+                    + ": the largest request could never be read. Raise the first or lower the second.");
         }
     }
 
@@ -152,7 +154,7 @@ final class SettingConstraints {
     private <T extends Comparable<T>> void atMost(ConfigKey<T> lower, ConfigKey<T> upper) {
         if (values.get(lower).compareTo(values.get(upper)) > 0) {
             throw new ConfigException(lower + "=" + values.get(lower) + " is greater than " + upper + "="
-                    + values.get(upper) + ". Lower the one or raise the other.");
+                    + values.get(upper) + ". Lower the first or raise the second.");
         }
     }
 
@@ -160,7 +162,7 @@ final class SettingConstraints {
         Number value = values.find(key);
         if (value != null && (value.longValue() == 0 || value.longValue() < -1)) {
             throw new ConfigException("Invalid value " + value + " for configuration " + key
-                    + ": it must be -1 (for ever) or at least 1.");
+                    + ": it must be -1 (forever) or at least 1.");
         }
     }
 }

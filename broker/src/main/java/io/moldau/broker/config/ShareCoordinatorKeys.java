@@ -21,7 +21,7 @@ public final class ShareCoordinatorKeys {
                     "share.coordinator.load.buffer.size", ConfigType.intAtLeast(1))
             .defaultTo(5_242_880)
             .importance(HIGH)
-            .describedAs("How many bytes at a time are read when a share coordinator loads.");
+            .describedAs("Batch size in bytes for loading a partition of the share state topic.");
 
     public static final ConfigKey<Integer> UPDATES_PER_SNAPSHOT = ConfigKey.of(
                     "share.coordinator.snapshot.update.records.per.snapshot", ConfigType.intBetween(0, 500))
@@ -38,7 +38,7 @@ public final class ShareCoordinatorKeys {
                     "share.coordinator.state.topic.min.isr", ConfigType.shortAtLeast(1))
             .defaultTo((short) 2)
             .importance(HIGH)
-            .describedAs("Fewest in-sync replicas of the share state topic.");
+            .describedAs("Minimum number of in-sync replicas of the share state topic.");
 
     public static final ConfigKey<Integer> STATE_TOPIC_NUM_PARTITIONS = ConfigKey.of(
                     "share.coordinator.state.topic.num.partitions", ConfigType.intAtLeast(1))
@@ -77,13 +77,13 @@ public final class ShareCoordinatorKeys {
             KnownKey.accepted(
                     ConfigKey.of("share.coordinator.append.linger.ms", ConfigType.intAtLeast(-1))
                             .defaultTo(-1)
-                            .describedAs("How long the reference's share coordinator gathers writes."),
+                            .describedAs("How long Apache Kafka's share coordinator gathers writes."),
                     Reasons.COORDINATOR),
             KnownKey.accepted(
                             ConfigKey.of("share.coordinator.cached.buffer.max.bytes", ConfigType.intAtLeast(524_288))
                                     .defaultTo(1_048_588)
                                     .describedAs(
-                                            "Largest write buffer the reference's share coordinator keeps for reuse."),
+                                            "Largest write buffer Apache Kafka's share coordinator keeps for reuse."),
                             Reasons.COORDINATOR)
                     .clusterWide(),
             KnownKey.used(COLD_SNAPSHOT_INTERVAL_MS),
@@ -98,7 +98,7 @@ public final class ShareCoordinatorKeys {
             KnownKey.accepted(
                     ConfigKey.of("share.coordinator.threads", ConfigType.intAtLeast(1))
                             .defaultTo(1)
-                            .describedAs("Threads of the reference's share coordinator."),
+                            .describedAs("Threads of Apache Kafka's share coordinator."),
                     Reasons.COORDINATOR),
             KnownKey.used(WRITE_TIMEOUT_MS));
 

@@ -29,7 +29,8 @@ public final class TieredStorageKeys {
                             ConfigKey.of("log.remote.copy.lag.bytes", ConfigType.longAtLeast(-1L))
                                     .defaultTo(-1L)
                                     .describedAs(
-                                            "How many bytes a segment lies back before it may be copied to remote storage."),
+                                            "How many bytes a segment must be behind the log end before it may be copied to"
+                                                    + " remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
@@ -41,7 +42,7 @@ public final class TieredStorageKeys {
             KnownKey.accepted(
                             ConfigKey.of("remote.fetch.max.wait.ms", ConfigType.intAtLeast(1))
                                     .defaultTo(500)
-                                    .describedAs("Longest time a fetch waits for remote storage."),
+                                    .describedAs("Maximum time a fetch waits for remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
@@ -73,7 +74,7 @@ public final class TieredStorageKeys {
             KnownKey.accepted(
                             ConfigKey.of("remote.log.manager.copy.max.bytes.per.second", ConfigType.longAtLeast(1L))
                                     .defaultTo(Long.MAX_VALUE)
-                                    .describedAs("Most bytes per second copied to remote storage."),
+                                    .describedAs("Maximum bytes per second copied to remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
@@ -95,7 +96,7 @@ public final class TieredStorageKeys {
             KnownKey.accepted(
                             ConfigKey.of("remote.log.manager.fetch.max.bytes.per.second", ConfigType.longAtLeast(1L))
                                     .defaultTo(Long.MAX_VALUE)
-                                    .describedAs("Most bytes per second fetched from remote storage."),
+                                    .describedAs("Maximum bytes per second fetched from remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
@@ -125,14 +126,14 @@ public final class TieredStorageKeys {
                             .defaultTo(30_000L)
                             .importance(LOW)
                             .hidden()
-                            .describedAs("Longest pause before a failed remote task runs again."),
+                            .describedAs("Maximum backoff before a failed remote task runs again."),
                     Reasons.TIERED),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.manager.task.retry.backoff.ms", ConfigType.longAtLeast(1L))
                             .defaultTo(500L)
                             .importance(LOW)
                             .hidden()
-                            .describedAs("First pause before a failed remote task runs again."),
+                            .describedAs("Initial backoff before a failed remote task runs again."),
                     Reasons.TIERED),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.manager.task.retry.jitter", ConfigType.doubleBetween(0, 0.5))
@@ -150,7 +151,7 @@ public final class TieredStorageKeys {
                     ConfigKey.of("remote.log.metadata.custom.metadata.max.bytes", ConfigType.intAtLeast(0))
                             .defaultTo(128)
                             .importance(LOW)
-                            .describedAs("Most bytes of own metadata a remote store may keep per segment."),
+                            .describedAs("Maximum bytes of own metadata a remote store may keep per segment."),
                     Reasons.TIERED),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.metadata.manager.class.name", ConfigType.string())
@@ -174,7 +175,7 @@ public final class TieredStorageKeys {
             KnownKey.accepted(
                     ConfigKey.of("remote.log.reader.max.pending.tasks", ConfigType.intAtLeast(1))
                             .defaultTo(100)
-                            .describedAs("Most reads from remote storage that may wait."),
+                            .describedAs("Maximum number of reads from remote storage that may wait."),
                     Reasons.TIERED),
             KnownKey.accepted(
                             ConfigKey.of("remote.log.reader.threads", ConfigType.intAtLeast(1))

@@ -15,23 +15,23 @@ public final class TlsKeys {
     public static final ConfigKey<Boolean> ALLOW_DN_CHANGES = ConfigKey.of("ssl.allow.dn.changes", ConfigType.bool())
             .defaultTo(false)
             .importance(LOW)
-            .describedAs("Whether a running node takes a new certificate that has another distinguished name.");
+            .describedAs("Whether a running node accepts a new certificate with a different distinguished" + " name.");
 
     public static final ConfigKey<Boolean> ALLOW_SAN_CHANGES = ConfigKey.of("ssl.allow.san.changes", ConfigType.bool())
             .defaultTo(false)
             .importance(LOW)
-            .describedAs(
-                    "Whether a running node takes a new certificate that lacks an alternative name of the old one.");
+            .describedAs("Whether a running node accepts a new certificate that lacks a subject alternative"
+                    + " name of the old one.");
 
     public static final ConfigKey<List<String>> CIPHER_SUITES = ConfigKey.of("ssl.cipher.suites", ConfigType.list())
             .defaultTo(List.of())
-            .describedAs("Cipher suites allowed, by Java's names; empty allows those the TLS library takes for safe.");
+            .describedAs("Allowed cipher suites, by their Java names; empty allows the TLS library's defaults.");
 
     public static final ConfigKey<String> CLIENT_AUTH = ConfigKey.of(
                     "ssl.client.auth", ConfigType.oneOf("required", "requested", "none"))
             .defaultTo("none")
-            .describedAs("Whether clients must, may or need not show a certificate. For a SASL_SSL listener only the "
-                    + "listener's own setting counts.");
+            .describedAs("Whether a client certificate is required, requested or not used. For a SASL_SSL"
+                    + " listener only the listener's own setting counts.");
 
     public static final ConfigKey<List<String>> ENABLED_PROTOCOLS = ConfigKey.of(
                     "ssl.enabled.protocols", ConfigType.listOf("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"))
@@ -42,16 +42,15 @@ public final class TlsKeys {
                     "ssl.endpoint.identification.algorithm", ConfigType.oneOfIgnoringCase("https", ""))
             .defaultTo("https")
             .importance(LOW)
-            .describedAs("Whether this node checks that another one's certificate is for the host it connects to: "
-                    + "`https` does, an empty value does not.");
+            .describedAs("Host name verification of other nodes' certificates: `https` enables it, an empty"
+                    + " value disables it.");
 
     public static final ConfigKey<String> KEY_PASSWORD = ConfigKey.of("ssl.key.password", ConfigType.password())
             .describedAs("Password of the private key. Unset, that of the key store, if its type has one.");
 
     public static final ConfigKey<String> KEYSTORE_CERTIFICATE_CHAIN = ConfigKey.of(
                     "ssl.keystore.certificate.chain", ConfigType.password())
-            .describedAs("The node's certificate and those that lead to its authority, as PEM text; with "
-                    + "`ssl.keystore.type=PEM`.");
+            .describedAs("The node's certificate chain as PEM text; with `ssl.keystore.type=PEM`.");
 
     public static final ConfigKey<String> KEYSTORE_KEY = ConfigKey.of("ssl.keystore.key", ConfigType.password())
             .describedAs("Private key in PKCS#8 as PEM text; with `ssl.keystore.type=PEM`.");
@@ -82,7 +81,7 @@ public final class TlsKeys {
 
     public static final ConfigKey<String> TRUSTSTORE_LOCATION = ConfigKey.of(
                     "ssl.truststore.location", ConfigType.string())
-            .describedAs("File with the certificates this node trusts in others." + FILES_ARE_WATCHED);
+            .describedAs("File with the certificates that this node trusts." + FILES_ARE_WATCHED);
 
     public static final ConfigKey<String> TRUSTSTORE_PASSWORD = ConfigKey.of(
                     "ssl.truststore.password", ConfigType.password())

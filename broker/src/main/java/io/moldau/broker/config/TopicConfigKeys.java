@@ -19,8 +19,8 @@ public final class TopicConfigKeys {
                     "compression.type", ConfigType.oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"))
             .defaultTo("producer")
             .standInFor("compression.type")
-            .describedAs("Codec of stored batches: `producer` keeps what was sent, `uncompressed` unpacks, another "
-                    + "name packs anew.");
+            .describedAs("Codec of stored batches: `producer` keeps what was sent, `uncompressed`"
+                    + " decompresses, any other codec recompresses.");
 
     public static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = ConfigKey.of(
                     "compression.gzip.level", ConfigType.anyInt().checked(BrokerConfigKeys::gzipLevel, "1 to 9, or -1"))
@@ -44,24 +44,24 @@ public final class TopicConfigKeys {
                     "delete.retention.ms", ConfigType.longAtLeast(0L))
             .defaultTo(86_400_000L)
             .standInFor("log.cleaner.delete.retention.ms")
-            .describedAs("How long a delete marker stays in a compacted log, so that a reader that began at the "
-                    + "start can see it.");
+            .describedAs("How long a tombstone stays in a compacted log, so that a reader that began at the"
+                    + " start can see it.");
 
     public static final ConfigKey<Long> FILE_DELETE_DELAY_MS = ConfigKey.of(
                     "file.delete.delay.ms", ConfigType.longAtLeast(0L))
             .defaultTo(60_000L)
             .standInFor("log.segment.delete.delay.ms")
-            .describedAs("Delay between taking a segment out of the log and removing its files.");
+            .describedAs("Delay between removing a segment from the log and deleting its files.");
 
     public static final ConfigKey<Long> FLUSH_MESSAGES = ConfigKey.of("flush.messages", ConfigType.longAtLeast(1L))
             .defaultTo(Long.MAX_VALUE)
             .standInFor("log.flush.interval.messages")
-            .describedAs("How many records may wait in the operating system's cache before they are forced to disk.");
+            .describedAs("How many records may wait in the page cache before an fsync.");
 
     public static final ConfigKey<Long> FLUSH_MS = ConfigKey.of("flush.ms", ConfigType.longAtLeast(0L))
             .defaultTo(Long.MAX_VALUE)
             .standInFor("log.flush.interval.ms", "log.flush.scheduler.interval.ms")
-            .describedAs("How long records may wait in the operating system's cache before they are forced to disk.");
+            .describedAs("How long records may wait in the page cache before an fsync.");
 
     public static final ConfigKey<Integer> INDEX_INTERVAL_BYTES = ConfigKey.of(
                     "index.interval.bytes", ConfigType.intAtLeast(0))
@@ -84,19 +84,19 @@ public final class TopicConfigKeys {
                     "max.message.bytes", ConfigType.intAtLeast(0))
             .defaultTo(1_048_588)
             .standInFor("message.max.bytes")
-            .describedAs("Largest record batch accepted, as it is on the wire.");
+            .describedAs("Maximum size of a record batch, after compression.");
 
     public static final ConfigKey<Long> MESSAGE_TIMESTAMP_AFTER_MAX_MS = ConfigKey.of(
                     "message.timestamp.after.max.ms", ConfigType.longAtLeast(0L))
             .defaultTo(3_600_000L)
             .standInFor("log.message.timestamp.after.max.ms")
-            .describedAs("How far a producer's timestamp may lie after the broker's clock.");
+            .describedAs("How far a producer's timestamp may be ahead of the broker's clock.");
 
     public static final ConfigKey<Long> MESSAGE_TIMESTAMP_BEFORE_MAX_MS = ConfigKey.of(
                     "message.timestamp.before.max.ms", ConfigType.longAtLeast(0L))
             .defaultTo(Long.MAX_VALUE)
             .standInFor("log.message.timestamp.before.max.ms")
-            .describedAs("How far a producer's timestamp may lie before the broker's clock.");
+            .describedAs("How far a producer's timestamp may be behind the broker's clock.");
 
     public static final ConfigKey<String> MESSAGE_TIMESTAMP_TYPE = ConfigKey.of(
                     "message.timestamp.type", ConfigType.oneOf("CreateTime", "LogAppendTime"))
@@ -109,7 +109,7 @@ public final class TopicConfigKeys {
                     "min.cleanable.dirty.ratio", ConfigType.doubleBetween(0, 1))
             .defaultTo(0.5)
             .standInFor("log.cleaner.min.cleanable.ratio")
-            .describedAs("Share of the log that must be uncleaned before it is compacted.");
+            .describedAs("Dirty ratio above which the log is compacted.");
 
     public static final ConfigKey<Long> MIN_COMPACTION_LAG_MS = ConfigKey.of(
                     "min.compaction.lag.ms", ConfigType.longAtLeast(0L))
@@ -121,69 +121,70 @@ public final class TopicConfigKeys {
                     "min.insync.replicas", ConfigType.intAtLeast(1))
             .defaultTo(1)
             .standInFor("min.insync.replicas")
-            .describedAs("Fewest in-sync replicas a write with acks=all needs.");
+            .describedAs("Minimum number of in-sync replicas a write with acks=all needs.");
 
     public static final ConfigKey<String> DURABILITY = ConfigKey.of(
                     "moldau.durability", ConfigType.oneOf("replicated", "flushed"))
             .defaultTo("replicated")
             .standInFor("moldau.durability")
-            .describedAs("When a record is committed, and a write with acks=all answered: `replicated`, when all"
-                    + " in-sync replicas have it, be it in memory, as in Kafka; `flushed`, when all of them"
-                    + " have forced it to the disk, so that it survives a power cut of all at once. A write"
-                    + " with acks=1 is answered, with either, when the leader has it in its log, and may be"
-                    + " lost in a power cut; with `flushed` nobody reads it before it is on the disk.");
+            .describedAs("When a record is committed, and a write with acks=all acknowledged: `replicated`,"
+                    + " when all in-sync replicas have it, even if only in memory, as in Kafka; `flushed`,"
+                    + " when all of them have fsynced it, so that it survives a power loss on all at once."
+                    + " With either, a write with acks=1 is acknowledged when the leader has appended it,"
+                    + " and may be lost in a power loss; with `flushed`, consumers do not see it before the"
+                    + " fsync.");
 
     public static final ConfigKey<Boolean> PREALLOCATE = ConfigKey.of("preallocate", ConfigType.bool())
             .defaultTo(false)
             .standInFor("log.preallocate")
-            .describedAs("Whether a new segment's file gets its full size at once.");
+            .describedAs("Whether a new segment's file is preallocated.");
 
     public static final ConfigKey<Long> RETENTION_BYTES = ConfigKey.of("retention.bytes", ConfigType.anyLong())
             .defaultTo(-1L)
             .standInFor("log.retention.bytes")
-            .describedAs("Size a partition may grow to before old segments go; -1 is no limit.");
+            .describedAs("Size of a partition above which old segments are deleted; -1 is no limit.");
 
     public static final ConfigKey<Long> RETENTION_MS = ConfigKey.of("retention.ms", ConfigType.longAtLeast(-1L))
             .defaultTo(604_800_000L)
             .standInFor("log.retention.ms", "log.retention.minutes", "log.retention.hours")
-            .describedAs("How long a segment is kept; -1 keeps it for ever.");
+            .describedAs("How long a segment is kept; -1 keeps it forever.");
 
     public static final ConfigKey<Integer> SEGMENT_BYTES = ConfigKey.of(
                     "segment.bytes", ConfigType.intAtLeast(1_048_576))
             .defaultTo(1_073_741_824)
             .standInFor("log.segment.bytes")
-            .describedAs("Largest size of one log segment.");
+            .describedAs("Maximum size of one log segment.");
 
     public static final ConfigKey<Integer> SEGMENT_INDEX_BYTES = ConfigKey.of(
                     "segment.index.bytes", ConfigType.intAtLeast(4))
             .defaultTo(10_485_760)
             .standInFor("log.index.size.max.bytes")
-            .describedAs("Largest size of an index file.");
+            .describedAs("Maximum size of an index file.");
 
     public static final ConfigKey<Long> SEGMENT_JITTER_MS = ConfigKey.of(
                     "segment.jitter.ms", ConfigType.longAtLeast(0L))
             .defaultTo(0L)
             .standInFor("log.roll.jitter.ms", "log.roll.jitter.hours")
-            .describedAs("Largest random part taken from `segment.ms`, so that segments do not all roll at once.");
+            .describedAs("Maximum jitter subtracted from `segment.ms`, so that segments do not all roll at" + " once.");
 
     public static final ConfigKey<Long> SEGMENT_MS = ConfigKey.of("segment.ms", ConfigType.longAtLeast(1L))
             .defaultTo(604_800_000L)
             .standInFor("log.roll.ms", "log.roll.hours")
-            .describedAs("Age after which a new segment is begun even if the old one is not full.");
+            .describedAs("Age at which a new segment is rolled even if the active one is not full.");
 
     public static final ConfigKey<Long> STORAGE_BUDGET_BYTES = ConfigKey.of(
                     "moldau.storage.budget.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
-            .describedAs(
-                    "What all partitions of the topic may have together on a broker; with more it takes no records "
-                            + "while their disk is short of space (`moldau.storage.short.bytes`). -1 is no limit.");
+            .describedAs("Total size that the topic's partitions may have on a broker; above it, the topic"
+                    + " rejects records while disk space is low (`moldau.storage.short.bytes`). -1 is no"
+                    + " limit.");
 
     public static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE = ConfigKey.of(
                     "unclean.leader.election.enable", ConfigType.bool())
             .defaultTo(false)
             .standInFor("unclean.leader.election.enable")
-            .describedAs("Whether a replica outside the in-sync set may lead when no other is left, which can lose "
-                    + "records.");
+            .describedAs(
+                    "Whether a replica outside the ISR may lead when no other is left, which can lose" + " records.");
 
     public static final ConfigKey<List<String>> FOLLOWER_REPLICATION_THROTTLED_REPLICAS = ConfigKey.of(
                     "follower.replication.throttled.replicas", throttledReplicas())
@@ -199,7 +200,7 @@ public final class TopicConfigKeys {
     public static final ConfigKey<Boolean> DEAD_LETTER_GROUP_ENABLE = ConfigKey.of(
                     "errors.deadletterqueue.group.enable", ConfigType.bool())
             .defaultTo(false)
-            .describedAs("Lets share groups use the topic for their dead letters.");
+            .describedAs("Lets share groups use the topic as a dead-letter topic.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
@@ -238,8 +239,7 @@ public final class TopicConfigKeys {
                             ConfigKey.of("max.decompressed.message.bytes", ConfigType.intBetween(1, 2_147_483_639))
                                     .defaultTo(2_147_483_639)
                                     .standInFor("max.decompressed.message.bytes")
-                                    .describedAs(
-                                            "Most bytes a compressed batch may unfold to when it has to be unfolded."),
+                                    .describedAs("Maximum size of a batch after decompression."),
                             Reasons.UNPACKED)
                     .clusterWide(),
             KnownKey.used(MAX_MESSAGE_BYTES).clusterWide(),
@@ -255,8 +255,9 @@ public final class TopicConfigKeys {
                             ConfigKey.of("remote.copy.lag.bytes", ConfigType.longAtLeast(-1L))
                                     .defaultTo(-1L)
                                     .standInFor("log.remote.copy.lag.bytes")
-                                    .describedAs("How many bytes a segment lies back before it may be copied to remote"
-                                            + " storage."),
+                                    .describedAs(
+                                            "How many bytes a segment must be behind the log end before it may be copied to"
+                                                    + " remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.accepted(
@@ -275,7 +276,8 @@ public final class TopicConfigKeys {
             KnownKey.accepted(
                             ConfigKey.of("remote.log.delete.on.disable", ConfigType.bool())
                                     .defaultTo(false)
-                                    .describedAs("Whether remote data goes when the topic stops being tiered."),
+                                    .describedAs(
+                                            "Whether remote data is deleted when tiering is disabled for the topic."),
                             Reasons.TIERED)
                     .clusterWide(),
             KnownKey.later(

@@ -14,7 +14,7 @@ public final class TopicDefaultKeys {
                     "auto.create.topics.enable", ConfigType.bool())
             .defaultTo(true)
             .importance(HIGH)
-            .describedAs("Whether asking for an unknown topic creates it.");
+            .describedAs("Whether a metadata request for an unknown topic creates it.");
 
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = ConfigKey.of(
                     "default.replication.factor", ConfigType.anyInt())
@@ -34,14 +34,14 @@ public final class TopicDefaultKeys {
                     "min.insync.replicas", ConfigType.intAtLeast(1))
             .defaultTo(1)
             .importance(HIGH)
-            .describedAs("Fewest in-sync replicas a write with acks=all needs.");
+            .describedAs("Minimum number of in-sync replicas a write with acks=all needs.");
 
     public static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE = ConfigKey.of(
                     "unclean.leader.election.enable", ConfigType.bool())
             .defaultTo(false)
             .importance(HIGH)
-            .describedAs("Whether a replica outside the in-sync set may lead when no other is left, which can lose "
-                    + "records.");
+            .describedAs(
+                    "Whether a replica outside the ISR may lead when no other is left, which can lose" + " records.");
 
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE_ENABLE = ConfigKey.of(
                     "auto.leader.rebalance.enable", ConfigType.bool())
@@ -53,7 +53,7 @@ public final class TopicDefaultKeys {
                     "leader.imbalance.check.interval.seconds", ConfigType.longAtLeast(1L))
             .defaultTo(300L)
             .importance(HIGH)
-            .describedAs("How often the controller looks for leaders that are not the preferred replica.");
+            .describedAs("How often the controller checks for leaders that are not the preferred replica.");
 
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
@@ -80,8 +80,8 @@ public final class TopicDefaultKeys {
                             .defaultTo(300_000L)
                             .hidden()
                             .describedAs(
-                                    "How often the controller looks for partitions without a leader that may get an unclean "
-                                            + "one."),
+                                    "How often the controller checks for leaderless partitions that allow an unclean"
+                                            + " election."),
                     Reasons.AT_ONCE));
 
     private TopicDefaultKeys() {}

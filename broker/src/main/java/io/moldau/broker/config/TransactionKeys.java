@@ -14,7 +14,7 @@ public final class TransactionKeys {
                     "transaction.max.timeout.ms", ConfigType.intAtLeast(1))
             .defaultTo(900_000)
             .importance(HIGH)
-            .describedAs("Longest transaction time-out a producer may ask for.");
+            .describedAs("Maximum transaction timeout that a producer may request.");
 
     public static final ConfigKey<Boolean> PARTITION_VERIFICATION_ENABLE = ConfigKey.of(
                     "transaction.partition.verification.enable", ConfigType.bool())
@@ -26,25 +26,25 @@ public final class TransactionKeys {
                     "add.partitions.to.txn.retry.backoff.max.ms", ConfigType.intAtLeast(0))
             .defaultTo(100)
             .importance(HIGH)
-            .describedAs("Longest time the server itself retries adding a partition to a transaction.");
+            .describedAs("Maximum time the server itself retries adding a partition to a transaction.");
 
     public static final ConfigKey<Integer> ADD_PARTITIONS_RETRY_BACKOFF_MS = ConfigKey.of(
                     "add.partitions.to.txn.retry.backoff.ms", ConfigType.intAtLeast(1))
             .defaultTo(20)
             .importance(HIGH)
-            .describedAs("Pause before the server adds a partition to a transaction again.");
+            .describedAs("Backoff before the server adds a partition to a transaction again.");
 
     public static final ConfigKey<Integer> TRANSACTION_STATE_LOG_LOAD_BUFFER_SIZE = ConfigKey.of(
                     "transaction.state.log.load.buffer.size", ConfigType.intAtLeast(1))
             .defaultTo(5_242_880)
             .importance(HIGH)
-            .describedAs("How many bytes at a time are read when a transaction coordinator loads.");
+            .describedAs("Batch size in bytes for loading a partition of the transaction state topic.");
 
     public static final ConfigKey<Integer> TRANSACTION_STATE_LOG_MIN_ISR = ConfigKey.of(
                     "transaction.state.log.min.isr", ConfigType.intAtLeast(1))
             .defaultTo(2)
             .importance(HIGH)
-            .describedAs("Fewest in-sync replicas of the transaction state topic.");
+            .describedAs("Minimum number of in-sync replicas of the transaction state topic.");
 
     public static final ConfigKey<Integer> TRANSACTION_STATE_LOG_NUM_PARTITIONS = ConfigKey.of(
                     "transaction.state.log.num.partitions", ConfigType.intAtLeast(1))
@@ -69,14 +69,13 @@ public final class TransactionKeys {
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms", ConfigType.intAtLeast(1))
             .defaultTo(10_000)
             .importance(LOW)
-            .describedAs(
-                    "Pause before a transaction past its time-out, which could not be aborted then, is looked at again.");
+            .describedAs("Backoff before aborting a timed-out transaction is tried again.");
 
     public static final ConfigKey<Integer> REMOVE_EXPIRED_INTERVAL_MS = ConfigKey.of(
                     "transaction.remove.expired.transaction.cleanup.interval.ms", ConfigType.intAtLeast(1))
             .defaultTo(3_600_000)
             .importance(LOW)
-            .describedAs("How often expired transactional ids are looked for.");
+            .describedAs("How often expired transactional ids are removed.");
 
     public static final ConfigKey<Integer> TRANSACTIONAL_ID_EXPIRATION_MS = ConfigKey.of(
                     "transactional.id.expiration.ms", ConfigType.intAtLeast(1))
@@ -99,7 +98,8 @@ public final class TransactionKeys {
                     ConfigKey.of("transaction.two.phase.commit.enable", ConfigType.bool())
                             .defaultTo(false)
                             .importance(LOW)
-                            .describedAs("Whether transactions may be prepared for an outer coordinator."),
+                            .describedAs(
+                                    "Whether transactions may be prepared for an external coordinator (two-phase commit)."),
                     Reasons.TXN),
             KnownKey.used(TRANSACTIONAL_ID_EXPIRATION_MS),
             KnownKey.used(ADD_PARTITIONS_RETRY_BACKOFF_MAX_MS),

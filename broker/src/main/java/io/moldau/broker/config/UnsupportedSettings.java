@@ -23,23 +23,23 @@ final class UnsupportedSettings {
                     && known.standing() instanceof Standing.Later(String reason)
                     && differs(values, known.key())) {
                 String shown = known.key().isSensitive() ? "[hidden]" : setting.getValue();
-                throw new ConfigException("Configuration " + setting.getKey() + "=" + shown + " cannot be honoured: "
+                throw new ConfigException("Configuration " + setting.getKey() + "=" + shown + " is not supported: "
                         + reason + " Remove the setting.");
             }
         }
         refuseForeignAuthorizer(values);
         String selector = values.find(ReplicationKeys.REPLICA_SELECTOR_CLASS);
         if (selector != null && !selector.isBlank() && !RACK_AWARE_SELECTORS.contains(selector)) {
-            throw new ConfigException("Configuration replica.selector.class=" + selector + " cannot be honoured: "
-                    + Reasons.PLUGIN + " Known without loading is " + RACK_AWARE_SELECTORS.getFirst() + ".");
+            throw new ConfigException("Configuration replica.selector.class=" + selector + " is not supported: "
+                    + Reasons.PLUGIN + " The only supported class is " + RACK_AWARE_SELECTORS.getFirst() + ".");
         }
     }
 
     private static void refuseForeignAuthorizer(ConfigValues values) {
         String authorizer = values.get(AuthorizerKeys.AUTHORIZER_CLASS_NAME).strip();
         if (!authorizer.isEmpty() && !authorizer.equals(AuthorizerKeys.STANDARD_AUTHORIZER)) {
-            throw new ConfigException("Configuration authorizer.class.name=" + authorizer + " cannot be honoured: "
-                    + Reasons.PLUGIN + " Known without loading is " + AuthorizerKeys.STANDARD_AUTHORIZER + ".");
+            throw new ConfigException("Configuration authorizer.class.name=" + authorizer + " is not supported: "
+                    + Reasons.PLUGIN + " The only supported class is " + AuthorizerKeys.STANDARD_AUTHORIZER + ".");
         }
     }
 

@@ -104,12 +104,12 @@ final class ActiveController implements NodeToController {
             if (now + pause - deadlineNanos >= 0) {
                 answer.completeExceptionally(new ApiException(
                         Errors.REQUEST_TIMED_OUT,
-                        "No active controller answered in time; the last one asked said " + api.error() + ": "
+                        "No active controller responded in time; the last error was " + api.error() + ": "
                                 + api.getMessage()));
                 return;
             }
             LOG.debug(
-                    "asking for the active controller again node={} error={}",
+                    "Retrying to find the active controller node={} error={}",
                     chosen.address().id(),
                     api.error());
             timer.schedule(now + pause, this::ask);

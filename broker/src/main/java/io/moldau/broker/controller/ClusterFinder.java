@@ -129,7 +129,7 @@ public final class ClusterFinder implements AutoCloseable {
             }
             if (rounds++ % ROUNDS_PER_LOG_LINE == 0) {
                 LOG.info(
-                        "asking the controllers which cluster this is node={} controllers={} answering={}",
+                        "Requesting the cluster id from the controllers node={} controllers={} responding={}",
                         nodeId,
                         others.stream()
                                 .map(other -> other.address().hostAndPort())

@@ -113,8 +113,9 @@ public final class ControllerRequests implements NodeRequestHandler {
         if (!request.rights().allowCluster(AclOperation.CLUSTER_ACTION)) {
             return CompletableFuture.failedFuture(new ApiException(
                     Errors.CLUSTER_AUTHORIZATION_FAILED,
-                    request.principal() + " is no node of this cluster: put the principals of brokers and controllers"
-                            + " into super.users."));
+                    request.principal()
+                            + " is not a node of this cluster: add the principals of brokers and controllers to"
+                            + " super.users."));
         }
         try {
             if (call != null) {
@@ -179,7 +180,7 @@ public final class ControllerRequests implements NodeRequestHandler {
             return CompletableFuture.failedFuture(new ApiException(
                     Errors.INVALID_REQUEST,
                     "A forwarded request comes from '" + forwarded.getPrincipal()
-                            + "', which is no principal such as User:alice."));
+                            + "', which is not a principal such as User:alice."));
         }
         Message message = api.newRequest();
         message.read(new ByteBufferReadable(forwarded.getBody().asReadOnlyByteBuffer()), version);

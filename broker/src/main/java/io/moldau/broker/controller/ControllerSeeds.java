@@ -70,7 +70,7 @@ public final class ControllerSeeds {
             return false;
         } catch (UnknownHostException | SocketException e) {
             // Not known now, so not this machine's name.
-            LOG.debug("looking at a bootstrap server failed host={}", server.host(), e);
+            LOG.debug("Cannot resolve a bootstrap server host={}", server.host(), e);
             return false;
         }
     }

@@ -39,7 +39,10 @@ final class ForeignControllers implements AutoCloseable {
                 Hazard.FOREIGN_CONTROLLER,
                 subject(chosen),
                 "The " + subject(chosen)
-                        + " has metadata that does not contain what this node has seen, and is not used. Either it is of another cluster or an older copy, or this node has followed such a one. Keep every directory, and compare the controllers with 'moldau quorum status' before you take one out.");
+                        + " has metadata that does not contain what this node has seen, and is not used. Either"
+                        + " it belongs to another cluster or is an older copy, or this node has followed such a"
+                        + " controller. Keep every directory, and compare the controllers with 'moldau quorum"
+                        + " status' before you remove one.");
         recheckLater(chosen, request.toBuilder().setMaxWaitMs(0).setMaxBytes(1).build());
     }
 

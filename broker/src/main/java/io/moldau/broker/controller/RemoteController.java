@@ -168,7 +168,7 @@ final class RemoteController implements NodeToController, AutoCloseable {
         } catch (MalformedMessageException e) {
             throw new ApiException(
                     Errors.UNKNOWN_SERVER_ERROR,
-                    "The controller's answer to " + api + " cannot be read: " + e.getMessage());
+                    "The controller's response to " + api + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -186,7 +186,7 @@ final class RemoteController implements NodeToController, AutoCloseable {
                     } catch (InvalidProtocolBufferException e) {
                         throw new ApiException(
                                 Errors.UNKNOWN_SERVER_ERROR,
-                                "The controller's answer to "
+                                "The controller's response to "
                                         + request.getClass().getSimpleName() + " cannot be read: " + e.getMessage());
                     }
                 });

@@ -53,7 +53,7 @@ public final class DataDirectories {
                 MetaProperties.read(directory).ifPresent(meta -> known.put(directory, meta));
             } catch (IOException e) {
                 // The others may know; whoever opens it tells.
-                LOG.debug("identity of a data directory unknown directory={}", directory, e);
+                LOG.debug("Cannot read the identity of a data directory directory={}", directory, e);
             }
         }
         return check(known, nodeId, wantedClusterId);

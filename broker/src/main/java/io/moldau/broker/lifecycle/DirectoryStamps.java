@@ -75,7 +75,7 @@ public final class DirectoryStamps implements MetadataPublisher, AutoCloseable {
             });
         } catch (RejectedExecutionException e) {
             scheduled.set(false);
-            LOG.debug("the stamps are left to the next metadata, or to the stop", e);
+            LOG.debug("Writing the format version is deferred to the next metadata change or the shutdown", e);
         }
     }
 

@@ -46,15 +46,15 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         }
         String content = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         if (!isIntact(content)) {
-            throw new StartException(file + " is damaged: its checksum is wrong. Put the right cluster.id, node.id and"
-                    + " directory.id there, which the log of earlier starts and the cluster's"
-                    + " other nodes have, and remove the first line.");
+            throw new StartException(file + " is corrupt: its checksum is wrong. Put the right cluster.id, node.id and"
+                    + " directory.id there, which the log of earlier starts and the cluster's other nodes"
+                    + " have, and remove the first line.");
         }
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(content));
         } catch (IllegalArgumentException e) {
-            throw new StartException(file + " is damaged: " + e.getMessage() + ". Restore it.", e);
+            throw new StartException(file + " is corrupt: " + e.getMessage() + ". Restore it.", e);
         }
         try {
             stamp(directory, properties);

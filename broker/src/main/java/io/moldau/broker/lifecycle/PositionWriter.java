@@ -74,7 +74,7 @@ public final class PositionWriter implements MetadataPublisher, AutoCloseable {
             });
         } catch (RejectedExecutionException e) {
             scheduled.set(false);
-            LOG.debug("the metadata position is left to the next change, or to the stop", e);
+            LOG.debug("Writing the metadata position is deferred to the next metadata change or the" + " shutdown", e);
         }
     }
 

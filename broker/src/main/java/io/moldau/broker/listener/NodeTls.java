@@ -83,7 +83,7 @@ public final class NodeTls implements MetadataPublisher, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                faults.handle("a look at the certificates", e);
+                faults.handle("check of the certificates", e);
             }
         };
     }

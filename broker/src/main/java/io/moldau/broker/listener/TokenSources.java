@@ -70,7 +70,7 @@ final class TokenSources {
             }
         } catch (IOException e) {
             throw new IOException(
-                    provider.url() + " gives none to client " + provider.clientId() + ": " + e.getMessage(), e);
+                    provider.url() + " issued no token to client " + provider.clientId() + ": " + e.getMessage(), e);
         } finally {
             connection.disconnect();
         }

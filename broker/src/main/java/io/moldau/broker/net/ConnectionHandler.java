@@ -227,7 +227,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         loginWatch = deadlines()
                 .after(TimeUnit.MILLISECONDS.toNanos(shared.config().strangers().loginTimeoutMs()), () -> {
                     if (login.isStranger()) {
-                        drop(Closed.LOGIN_TIMEOUT, "no login within moldau.login.timeout.ms");
+                        drop(Closed.LOGIN_TIMEOUT, "not authenticated within moldau.login.timeout.ms");
                     }
                 });
     }
@@ -236,7 +236,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     void endSession(Predicate<Identity> over) {
         Identity identity = login.identity();
         if (!isClosed() && identity != null && over.test(identity)) {
-            drop(Closed.SESSION_ENDED, "the credentials of " + identity.principal() + " were taken away");
+            drop(Closed.SESSION_ENDED, "the credentials of " + identity.principal() + " were revoked");
         }
     }
 
@@ -692,7 +692,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                             bytes);
         }
         if (login.isFailed() && state.acceptsRequests()) {
-            refuse(Closed.LOGIN_FAILED, "the login failed");
+            refuse(Closed.LOGIN_FAILED, "authentication failed");
         }
     }
 

@@ -82,7 +82,7 @@ final class ConnectionStalls {
         @Override
         public void stalled() {
             connection.memory().frames().share().countEvictions(1);
-            connection.drop(Closed.STALLED, "no progress with a frame that has begun" + STALLED);
+            connection.drop(Closed.STALLED, "no progress on a partly received request" + STALLED);
         }
     }
 

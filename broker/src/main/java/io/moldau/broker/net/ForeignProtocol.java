@@ -16,13 +16,13 @@ final class ForeignProtocol {
     /// For the end of a message; empty if it looks like nothing known.
     static String hint(int firstBytes) {
         if (firstBytes >>> 16 == TLS_HANDSHAKE) {
-            return ": the client speaks TLS to a listener without it";
+            return ": the client uses TLS on a listener without TLS";
         }
         String text =
                 new String(ByteBuffer.allocate(Integer.BYTES).putInt(firstBytes).array(), StandardCharsets.ISO_8859_1);
         if (HTTP.contains(text)) {
-            return ": the client speaks HTTP";
+            return ": the client sent HTTP";
         }
-        return text.equals("SSH-") ? ": the client speaks SSH" : "";
+        return text.equals("SSH-") ? ": the client sent SSH" : "";
     }
 }

@@ -227,13 +227,13 @@ final class NettyPeerClient implements PeerClient {
         if (unsent.remove(pending)) {
             pending.releaseFrame();
             if (link != null && link.negotiating) {
-                giveUp("a request before this one was not answered within " + timeoutMs + " ms");
+                giveUp("a request before this one got no response within " + timeoutMs + " ms");
             }
         } else if (sent.remove(pending)) {
             // What comes behind it cannot come before it does.
-            giveUp("a request before this one was not answered within " + timeoutMs + " ms");
+            giveUp("a request before this one got no response within " + timeoutMs + " ms");
         }
-        pending.fail(Errors.REQUEST_TIMED_OUT, "no answer within " + timeoutMs + " ms");
+        pending.fail(Errors.REQUEST_TIMED_OUT, "no response within " + timeoutMs + " ms");
     }
 
     /// Ends the connection and fails what is open.
@@ -301,7 +301,7 @@ final class NettyPeerClient implements PeerClient {
         connecting = false;
         if (closed || !attempt.isOpen()) {
             attempt.end("the connection was closed by this node");
-            failAll(Errors.NETWORK_EXCEPTION, "the connection ended as it began");
+            failAll(Errors.NETWORK_EXCEPTION, "the connection closed right after it opened");
             return;
         }
         link = attempt;
@@ -339,7 +339,7 @@ final class NettyPeerClient implements PeerClient {
         var _ = askAhead(on, PeerVersions.REQUEST_VERSION, PeerVersions.request(), ApiVersionsResponseData.class)
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        on.end("it did not say which versions it serves: " + failure.getMessage());
+                        on.end("it did not report its API versions: " + failure.getMessage());
                     } else if (response.errorCode() != Errors.NONE.code()) {
                         on.end("it refuses ApiVersions with " + Errors.forCode(response.errorCode()));
                     } else {
@@ -375,7 +375,7 @@ final class NettyPeerClient implements PeerClient {
                 () -> {
                     if (link != on) {
                         pending.releaseFrame();
-                        pending.fail(Errors.NETWORK_EXCEPTION, "the connection ended during the login");
+                        pending.fail(Errors.NETWORK_EXCEPTION, "the connection closed during authentication");
                         return;
                     }
                     pending.deadline = loops.deadlinesOf(loop)
@@ -399,11 +399,11 @@ final class NettyPeerClient implements PeerClient {
         if (failure != null || sessionMs == null) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            String refusal = "the login as " + as.mechanism().user() + " by "
+            String refusal = "authentication as " + as.mechanism().user() + " by "
                     + as.mechanism().name() + " failed: " + (cause == null ? "" : cause.getMessage());
             if (!refusal.equals(lastRefusal)) {
                 lastRefusal = refusal;
-                LOG.warn("this node cannot log in at another host={} port={} reason=\"{}\"", host, port, refusal);
+                LOG.warn("Authentication to another node failed host={} port={} reason=\"{}\"", host, port, refusal);
             }
             on.end(refusal);
             return;
@@ -502,7 +502,7 @@ final class NettyPeerClient implements PeerClient {
             int correlationId = frame.readInt();
             Pending first = sent.peek();
             if (first == null || first.correlationId != correlationId) {
-                end("it answered request " + correlationId + ", " + (first == null ? "none" : first.correlationId)
+                end("it responded to request " + correlationId + ", " + (first == null ? "none" : first.correlationId)
                         + " was due");
                 return;
             }
@@ -510,8 +510,8 @@ final class NettyPeerClient implements PeerClient {
             try {
                 first.complete(frame);
             } catch (MalformedMessageException | IndexOutOfBoundsException e) {
-                first.fail(Errors.NETWORK_EXCEPTION, "its answer cannot be read: " + e.getMessage());
-                end("an answer before this one could not be read");
+                first.fail(Errors.NETWORK_EXCEPTION, "its response cannot be parsed: " + e.getMessage());
+                end("an earlier response could not be parsed");
             }
         }
 

@@ -102,7 +102,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
                 if (length < Integer.BYTES || length > maxFrameBytes) {
                     end(
                             ctx.channel(),
-                            "it sent a frame of " + length + " bytes, at most " + maxFrameBytes + " are taken");
+                            "it sent a frame of " + length + " bytes, at most " + maxFrameBytes + " are allowed");
                     return;
                 }
                 if (readable - LENGTH_BYTES < length) {

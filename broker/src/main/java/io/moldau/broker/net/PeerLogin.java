@@ -45,9 +45,9 @@ record PeerLogin(PeerMechanism mechanism, Executor work) {
                         throw new ApiException(
                                 error,
                                 error == Errors.UNSUPPORTED_SASL_MECHANISM
-                                        ? "it takes " + String.join(", ", answer.mechanisms()) + " and not "
+                                        ? "it supports " + String.join(", ", answer.mechanisms()) + " and not "
                                                 + mechanism.name()
-                                        : "it takes no SASL there");
+                                        : "that listener does not use SASL");
                     }
                     return step(wire, exchange, new byte[0]);
                 });

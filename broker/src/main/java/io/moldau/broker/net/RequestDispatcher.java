@@ -111,7 +111,7 @@ final class RequestDispatcher {
             memory.release(reserved);
             return verdict == LoginState.Verdict.EXPIRED
                     ? refusal(Closed.SESSION_ENDED, "API key " + apiKey + " after the end of the session")
-                    : refusal(Closed.NOT_LOGGED_IN, "API key " + apiKey + " while a login is due");
+                    : refusal(Closed.NOT_LOGGED_IN, "API key " + apiKey + " before authentication");
         }
         if (api != null) {
             return serve(api, apiVersion, buffer, start, length, reserved, receivedNanos);

@@ -356,7 +356,7 @@ final class ServerRequest extends ResponseSequencer.Slot<ServerRequest> implemen
 
     private void claim() {
         if (!STATE.compareAndSet(this, OPEN, ANSWERED)) {
-            throw new IllegalStateException(apiKey + " request " + correlationId + " was answered twice");
+            throw new IllegalStateException(apiKey + " request " + correlationId + " got two responses");
         }
     }
 

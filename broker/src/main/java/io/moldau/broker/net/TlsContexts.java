@@ -143,7 +143,7 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
                     material);
         } catch (SSLException | IllegalArgumentException e) {
             throw new ConfigException("Listener " + settings.name() + ": TLS cannot be set up by its ssl... settings: "
-                    + e.getMessage() + ". Look at ssl.cipher.suites, ssl.enabled.protocols and the key store.");
+                    + e.getMessage() + ". Check ssl.cipher.suites, ssl.enabled.protocols and the key store.");
         }
     }
 
@@ -151,8 +151,8 @@ public final class TlsContexts implements ListenerCertificates.User, PeerTls, Au
         ClientAuth auth = clientAuth(settings);
         if (auth == ClientAuth.REQUIRE && material.trusted() == null) {
             throw new ConfigException("Configuration " + settings.nameOf(TlsKeys.CLIENT_AUTH) + "=required of listener "
-                    + settings.name() + " would let in whoever has a certificate of any public authority. Set"
-                    + " ssl.truststore.location to a store with yours.");
+                    + settings.name() + " would accept any certificate of a public certificate authority. Set"
+                    + " ssl.truststore.location to a store with your own authority.");
         }
         SslProvider provider = TlsEngines.choose(settings, key, auth != ClientAuth.NONE, openSsl);
         SslContext context = common(SslContextBuilder.forServer(key, chain(material)), settings, material, provider)

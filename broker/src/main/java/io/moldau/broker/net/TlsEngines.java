@@ -44,14 +44,14 @@ final class TlsEngines {
         }
         if (obstacle != null) {
             throw new ConfigException("Configuration " + settings.nameOf(MoldauKeys.SSL_ENGINE)
-                    + "=openssl of listener " + settings.name() + " cannot be kept: " + obstacle + ". Set it to auto.");
+                    + "=openssl of listener " + settings.name() + " cannot be used: " + obstacle + ". Set it to auto.");
         }
         return SslProvider.OPENSSL_REFCNT;
     }
 
     private static @Nullable String obstacle(ListenerSettings settings, @Nullable PrivateKey key) {
         if (key != null && !isForOpenSsl(key)) {
-            return "it takes only RSA, P-256 and P-384 keys";
+            return "it supports only RSA, P-256 and P-384 keys";
         }
         List<String> suites = settings.get(TlsKeys.CIPHER_SUITES);
         if (!suites.isEmpty() && protocols(settings).contains(TLS_13) && !suites.containsAll(TLS_13_SUITES)) {

@@ -59,7 +59,7 @@ public final class BrokerLinks implements BrokerConnections, MetadataPublisher, 
         PeerClient client = client(brokerId, request.apiKey());
         return client == null
                 ? CompletableFuture.failedFuture(
-                        new ApiException(Errors.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not there"))
+                        new ApiException(Errors.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not available"))
                 : client.send(apiVersion, request, timeoutMs);
     }
 

@@ -55,7 +55,7 @@ public final class PeerBrokerRequests implements BrokerRequests, MetadataPublish
     private <R extends Message> CompletableFuture<R> ask(Message request, short apiVersion, Class<R> response) {
         Local<Message> local = locals.get(request.apiKey());
         if (local == null) {
-            throw new IllegalArgumentException("nobody here answers " + request.getClass());
+            throw new IllegalArgumentException("no local handler for " + request.getClass());
         }
         var answer = new CompletableFuture<R>();
         local.serve(request, apiVersion, message -> answer.complete(response.cast(message)));

@@ -152,7 +152,7 @@ public final class AlterPartitionSender implements IsrProposals {
         inFlight = false;
         Errors error = response == null ? errorOf(failure) : Errors.forCode((short) response.getErrorCode());
         if (response == null || error != Errors.NONE) {
-            LOG.debug("AlterPartition not answered partitions={} error={}", sent.size(), error);
+            LOG.debug("AlterPartition request failed partitions={} error={}", sent.size(), error);
             sent.forEach(waiting::putIfAbsent);
             pause();
             return;

@@ -154,7 +154,8 @@ final class FollowerAppends {
             partition.services.onStorageFailure().accept(e);
         } catch (ApiException e) {
             // The log was cut below the high watermark meanwhile; the next fetch tells again.
-            LOG.debug("Log start stays partition={} reason={}", partition.topicPartition(), e.getMessage());
+            LOG.debug(
+                    "Log start offset not advanced partition={} reason={}", partition.topicPartition(), e.getMessage());
         }
     }
 
@@ -162,8 +163,8 @@ final class FollowerAppends {
         stepThatWaits(term, callback, () -> {
             if (offset < partition.highWatermark()) {
                 LOG.warn(
-                        "Cutting below the high watermark partition={} offset={} highWatermark={} leader={}"
-                                + " leaderEpoch={}",
+                        "Truncating below the high watermark partition={} offset={} highWatermark={}"
+                                + " leader={} leaderEpoch={}",
                         partition.topicPartition(),
                         offset,
                         partition.highWatermark(),
@@ -189,7 +190,8 @@ final class FollowerAppends {
     void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
             LOG.info(
-                    "Starting the log again partition={} offset={} logStart={} logEnd={} leader={} leaderEpoch={}",
+                    "Truncating the log fully and restarting it partition={} offset={} logStart={}"
+                            + " logEnd={} leader={} leaderEpoch={}",
                     partition.topicPartition(),
                     offset,
                     log.view().logStartOffset(),

@@ -176,7 +176,7 @@ final class LeaderAppends {
     }
 
     private static AppendOutcome refusedBefore(Errors error) {
-        return rejected(error, "records before these were refused: send them again first");
+        return rejected(error, "earlier records were rejected: send those again first");
     }
 
     /// Of bytes that nobody has checked yet.
@@ -202,7 +202,7 @@ final class LeaderAppends {
             return rejected(
                     Errors.NOT_ENOUGH_REPLICAS,
                     partition.topicPartition() + " has " + state.isr().size()
-                            + " replicas in sync, min.insync.replicas wants " + state.neededInSync());
+                            + " in-sync replicas, min.insync.replicas requires " + state.neededInSync());
         }
         if (terms.origin().isClient()) {
             String noSpace = log.space().refusal(partition.topicPartition().topic());

@@ -147,7 +147,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                         + " is known to have every acknowledged record, after a power loss or a replaced or restored disk."
                         + " The longest log is elected once all replicas have reported. "
                         + (absent.isEmpty()
-                                ? "If this lasts, look for a failed log directory or a corrupt log with 'moldau doctor'."
+                                ? "If this persists, check for a failed log directory or a corrupt log with 'moldau"
+                                        + " doctor'."
                                 : "Start the brokers " + absent + " with their data.")
                         + " Only if that data is gone for good, 'moldau configs set topic " + example.topic()
                         + " unclean.leader.election.enable=true' elects the longest available log and loses what it"

@@ -74,7 +74,7 @@ public final class LogRenewal {
                 continue;
             }
             copying.remove(partition);
-            LOG.info("A replica with a damaged log has been copied again partition={}", partition);
+            LOG.info("A replica with a corrupt log has been copied again partition={}", partition);
             assignments.found(partition);
         }
     }
@@ -91,7 +91,7 @@ public final class LogRenewal {
                 }
                 if (told.add(partition)) {
                     LOG.error(
-                            "A damaged log stays offline, as no other replica is in sync partition={} reason={}",
+                            "A corrupt log stays offline, as no other replica is in sync partition={} reason={}",
                             partition,
                             String.valueOf(log.refusal()));
                 }
@@ -119,7 +119,7 @@ public final class LogRenewal {
             return false;
         }
         LOG.warn(
-                "Setting a damaged log aside, to copy it from the leader partition={} reason={}",
+                "Setting a corrupt log aside, to copy it from the leader partition={} reason={}",
                 partition,
                 String.valueOf(log.refusal()));
         assignments.lostLog(partition);

@@ -95,7 +95,7 @@ final class PartitionFlushes {
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);
         } catch (ApiException e) {
-            LOG.warn("An fsync has to wait partition={} reason={}", partition.topicPartition(), e.getMessage());
+            LOG.warn("Fsync delayed partition={} reason={}", partition.topicPartition(), e.getMessage());
             refusal = e;
         } catch (RuntimeException e) {
             partition.services.faults().handle("forcing " + partition.topicPartition(), e);

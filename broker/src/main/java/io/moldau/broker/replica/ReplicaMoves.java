@@ -172,7 +172,7 @@ public final class ReplicaMoves {
                 return path.normalize();
             }
         } catch (InvalidPathException e) {
-            LOG.debug("No path: {}", directory, e);
+            LOG.debug("Invalid path: {}", directory, e);
         }
         throw unknown(directory);
     }
@@ -188,7 +188,7 @@ public final class ReplicaMoves {
 
     private static ApiException unknown(String directory) {
         return new ApiException(
-                Errors.LOG_DIR_NOT_FOUND, "Log directory " + directory + " is none of this broker's: see log.dirs");
+                Errors.LOG_DIR_NOT_FOUND, "Log directory " + directory + " is not in this broker's log.dirs");
     }
 
     // ---- go on
@@ -211,7 +211,10 @@ public final class ReplicaMoves {
             }
             return wait;
         } catch (StorageException e) {
-            LOG.error("A move ends with its log directory partition={} directory={}", partition, e.directory());
+            LOG.error(
+                    "Replica move aborted, its log directory failed partition={} directory={}",
+                    partition,
+                    e.directory());
             logs.moves().abandon(copy);
         } catch (ApiException e) {
             LOG.error("A replica cannot be moved partition={} reason={}", partition, e.getMessage());

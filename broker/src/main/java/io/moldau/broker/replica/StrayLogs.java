@@ -98,7 +98,7 @@ public final class StrayLogs implements MetadataPublisher {
                     logs.delete(log.topicPartition());
                 }
             } catch (StorageException | ApiException e) {
-                LOG.error("A stray log stays partition={}", log.topicPartition(), e);
+                LOG.error("Cannot remove a stray log partition={}", log.topicPartition(), e);
             }
         }
     }

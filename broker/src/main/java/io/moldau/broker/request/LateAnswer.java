@@ -16,7 +16,11 @@ public final class LateAnswer {
         try {
             answer.run();
         } catch (RuntimeException e) {
-            LOG.error("answering failed apiKey={} correlationId={}", context.apiKey(), context.correlationId(), e);
+            LOG.error(
+                    "Sending a response failed apiKey={} correlationId={}",
+                    context.apiKey(),
+                    context.correlationId(),
+                    e);
             context.disconnect(context.apiKey() + " failed: " + e);
         }
     }

@@ -51,8 +51,8 @@ public interface Rights {
         if (!allowCluster(operation)) {
             throw new ApiException(
                     Errors.CLUSTER_AUTHORIZATION_FAILED,
-                    "This needs the right to " + operation
-                            + " on the cluster. An administrator can grant it by an ACL.");
+                    "Not authorized: this needs " + operation
+                            + " on the cluster. An administrator can grant it with an ACL.");
         }
     }
 }

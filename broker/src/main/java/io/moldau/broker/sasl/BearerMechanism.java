@@ -83,7 +83,7 @@ public final class BearerMechanism implements SaslMechanism {
                 Token token = check.check(
                         jwt, known == null ? List.of() : known.named(TokenCheck.keyId(jwt)), time.milliseconds());
                 if (actsAs != null && !actsAs.isEmpty() && !actsAs.equals(token.subject())) {
-                    String reason = "Authentication failed: a token lets in its subject only. Leave the"
+                    String reason = "Authentication failed: a token authenticates only its subject. Leave the"
                             + " authorization id empty.";
                     return new Refusal(reason, reason);
                 }
@@ -96,7 +96,7 @@ public final class BearerMechanism implements SaslMechanism {
         }
 
         private Step refused(BadTokenException why) {
-            refusal = "the token is not good: " + why.getMessage();
+            refusal = "the token is invalid: " + why.getMessage();
             return new Challenge(INVALID.getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -198,8 +198,8 @@ public final class LoginState {
     public @Nullable String reasonAgainstExchange() {
         return otherMechanism == null
                 ? null
-                : "This connection logged in by " + mechanism + " and cannot go on by " + otherMechanism
-                        + ". Open a new one.";
+                : "This connection authenticated with " + mechanism + " and cannot re-authenticate with "
+                        + otherMechanism + ". Open a new one.";
     }
 
     /// The mechanism is satisfied.

@@ -70,8 +70,8 @@ public final class PlainMechanism implements SaslMechanism {
                 return refusal("Authentication failed: wrong user or password.");
             }
             if (!actsAs.isEmpty() && !actsAs.equals(user)) {
-                return refusal(
-                        "Authentication failed: nobody may act as another user. Leave the authorization id empty.");
+                return refusal("Authentication failed: acting as another user is not supported. Leave the"
+                        + " authorization id empty.");
             }
             return new Success(Identity.user(user), NOTHING);
         });

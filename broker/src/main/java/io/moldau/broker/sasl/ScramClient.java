@@ -39,7 +39,7 @@ final class ScramClient implements PeerExchange {
             throw new PeerLoginException(String.valueOf(e.getMessage()));
         }
         if (!server.nonce().startsWith(nonce) || server.nonce().length() == nonce.length()) {
-            throw new PeerLoginException("it answered with a nonce that is not ours");
+            throw new PeerLoginException("the server's nonce does not match ours");
         }
         if (server.iterations() < ScramHash.MIN_ITERATIONS || server.iterations() > ScramHash.MAX_ITERATIONS) {
             throw new PeerLoginException("it asks for " + server.iterations() + " iterations, "
@@ -65,7 +65,7 @@ final class ScramClient implements PeerExchange {
     public void finish(byte[] answer) throws PeerLoginException {
         try {
             if (!MessageDigest.isEqual(expected, ScramMessages.signature(answer))) {
-                throw new PeerLoginException("it does not know our password, and may be somebody else");
+                throw new PeerLoginException("the server's signature is wrong, so it may be an impostor");
             }
         } catch (MalformedScramException e) {
             throw new PeerLoginException(String.valueOf(e.getMessage()));

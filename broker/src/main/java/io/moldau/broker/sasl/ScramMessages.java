@@ -51,7 +51,7 @@ final class ScramMessages {
         }
         String flag = text.substring(0, afterFlag);
         if (!flag.equals("n") && !flag.equals("y")) {
-            throw new MalformedScramException("channel binding is asked for, and not offered");
+            throw new MalformedScramException("channel binding is requested, and not supported");
         }
         String actsAs = text.substring(afterFlag + 1, afterHeader);
         String bare = text.substring(afterHeader + 1);
@@ -101,7 +101,7 @@ final class ScramMessages {
                     base64(attributes.get(1).value()),
                     Integer.parseInt(attributes.get(2).value()));
         } catch (NumberFormatException e) {
-            throw new MalformedScramException("the number of iterations is none");
+            throw new MalformedScramException("the iteration count is invalid");
         }
     }
 
@@ -129,7 +129,7 @@ final class ScramMessages {
     static byte[] signature(byte[] message) throws MalformedScramException {
         String text = text(message);
         if (text.startsWith("e=")) {
-            throw new MalformedScramException("the server says " + text);
+            throw new MalformedScramException("the server returned " + text);
         }
         return base64(value(text.split(",", 2)[0], 'v'));
     }
@@ -153,10 +153,10 @@ final class ScramMessages {
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals < 1 || !part.substring(0, equals).chars().allMatch(ScramMessages::isLetter)) {
-                throw new MalformedScramException("a part of the message is no attribute");
+                throw new MalformedScramException("a part of the message is not an attribute");
             }
             if (part.charAt(0) == 'm' && equals == 1) {
-                throw new MalformedScramException("a mandatory extension is asked for, and not known");
+                throw new MalformedScramException("an unknown mandatory extension is requested");
             }
             // A word is no attribute of the RFC's, whatever its first letter.
             attributes.add(new Attribute(equals == 1 ? part.charAt(0) : ' ', part.substring(equals + 1)));
@@ -181,14 +181,14 @@ final class ScramMessages {
             throw new MalformedScramException("a name has 1 to " + LONGEST_NAME + " characters");
         }
         if (escaped.replace("=2C", "").replace("=3D", "").indexOf('=') >= 0) {
-            throw new MalformedScramException("a name has a '=' that stands for nothing");
+            throw new MalformedScramException("a name has an invalid '=' escape");
         }
         return name;
     }
 
     private static String nonce(String text) throws MalformedScramException {
         if (text.isEmpty() || text.length() > LONGEST_NONCE || !text.chars().allMatch(c -> c > ' ' && c <= '~')) {
-            throw new MalformedScramException("the nonce is none");
+            throw new MalformedScramException("the nonce is invalid");
         }
         return text;
     }
@@ -197,7 +197,7 @@ final class ScramMessages {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new MalformedScramException("a part of the message is no base64");
+            throw new MalformedScramException("a part of the message is not base64");
         }
     }
 
@@ -212,8 +212,8 @@ final class ScramMessages {
             }
             return text;
         } catch (CharacterCodingException e) {
-            throw new MalformedScramException(
-                    "the message is no UTF-8: " + Arrays.toString(Arrays.copyOf(message, Math.min(4, message.length))));
+            throw new MalformedScramException("the message is not UTF-8: "
+                    + Arrays.toString(Arrays.copyOf(message, Math.min(4, message.length))));
         }
     }
 }

@@ -54,7 +54,7 @@ final class ScramServer implements SaslExchange {
                 return begin(ScramMessages.clientFirst(message));
             }
             if (found == null) {
-                return new Refusal(null, "a message that nobody waits for");
+                return new Refusal(null, "unexpected message");
             }
             return finish(begun, found, ScramMessages.clientFinal(message));
         } catch (MalformedScramException e) {
@@ -65,7 +65,8 @@ final class ScramServer implements SaslExchange {
 
     private Step begin(ClientFirst message) {
         if (!message.actsAs().isEmpty() && !message.actsAs().equals(message.user())) {
-            String reason = "Authentication failed: nobody may act as another user. Leave the authorization id empty.";
+            String reason = "Authentication failed: acting as another user is not supported. Leave the"
+                    + " authorization id empty.";
             return new Refusal(reason, reason);
         }
         first = message;
@@ -88,10 +89,10 @@ final class ScramServer implements SaslExchange {
         // Whatever comes, one proof is one guess.
         known = null;
         if (!message.nonce().equals(nonce)) {
-            return new Refusal(null, "the last message has another nonce than the first");
+            return new Refusal(null, "the final message's nonce differs from the first's");
         }
         if (!message.channelBinding().equals(begun.header())) {
-            return new Refusal(null, "the last message has another header than the first");
+            return new Refusal(null, "the final message's header differs from the first's");
         }
         return new Judgement(begun.user(), () -> judge(begun, found, message));
     }

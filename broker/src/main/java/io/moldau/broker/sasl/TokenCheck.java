@@ -62,7 +62,7 @@ final class TokenCheck {
         if (rules.jwksUrl() != null) {
             checkSignature(token, keys);
         } else if (!(token instanceof PlainJWT)) {
-            throw new BadTokenException("it is signed, where tokens without signature are expected");
+            throw new BadTokenException("it is signed, but unsigned tokens are expected");
         }
         return claims(payload(token), nowMs);
     }
@@ -106,7 +106,7 @@ final class TokenCheck {
             throw new BadTokenException("it has expired");
         }
         if (timeMs(claims, "iat") > expiresMs) {
-            throw new BadTokenException("it ended before it was issued");
+            throw new BadTokenException("it expired before it was issued");
         }
         if (claims.containsKey("nbf") && timeMs(claims, "nbf") - skewMs > nowMs) {
             throw new BadTokenException("it is not valid yet");
@@ -115,14 +115,14 @@ final class TokenCheck {
             throw new BadTokenException("its issuer is not sasl.oauthbearer.expected.issuer");
         }
         if (!rules.audiences().isEmpty() && rules.audiences().stream().noneMatch(audiences(claims)::contains)) {
-            throw new BadTokenException("it is for none of sasl.oauthbearer.expected.audience");
+            throw new BadTokenException("its audience is not in sasl.oauthbearer.expected.audience");
         }
         Object scope = claims.get(rules.scopeClaim());
         if (scope != null && !(scope instanceof String) && !(scope instanceof List<?>)) {
-            throw new BadTokenException("its claim " + rules.scopeClaim() + " is neither a text nor a list");
+            throw new BadTokenException("its claim " + rules.scopeClaim() + " is neither a string nor a list");
         }
         if (!(claims.get(rules.subjectClaim()) instanceof String subject) || subject.isBlank()) {
-            throw new BadTokenException("it names nobody in its claim " + rules.subjectClaim());
+            throw new BadTokenException("it has no subject in its claim " + rules.subjectClaim());
         }
         return new Token(subject.strip(), expiresMs);
     }

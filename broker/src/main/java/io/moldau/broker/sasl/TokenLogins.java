@@ -86,7 +86,7 @@ public final class TokenLogins implements PeerMechanism {
             @Override
             public void finish(byte[] answer) throws PeerLoginException {
                 if (answer.length > 0) {
-                    throw new PeerLoginException("it does not take the token of " + credentials.user() + " and says "
+                    throw new PeerLoginException("it rejected the token of " + credentials.user() + " with the message "
                             + new String(answer, StandardCharsets.UTF_8));
                 }
             }
@@ -111,8 +111,8 @@ public final class TokenLogins implements PeerMechanism {
                 return token.strip();
             }
         } catch (ParseException e) {
-            throw new IOException("the answer is no JSON: " + e.getMessage(), e);
+            throw new IOException("the response is not JSON: " + e.getMessage(), e);
         }
-        throw new IOException("the answer has no access_token");
+        throw new IOException("the response has no access_token");
     }
 }

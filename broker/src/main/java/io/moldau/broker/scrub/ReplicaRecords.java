@@ -65,7 +65,7 @@ public final class ReplicaRecords implements SoundRecords {
                 return batches;
             }
             LOG.info(
-                    "A replica cannot give records that are damaged here partition={} broker={} offset={}",
+                    "A replica cannot supply records to repair a corrupt segment partition={} broker={}" + " offset={}",
                     log.topicPartition(),
                     broker,
                     offset);
@@ -87,7 +87,7 @@ public final class ReplicaRecords implements SoundRecords {
         lent = fetched;
         if (fetched.error().isFailure()) {
             LOG.info(
-                    "Fetching records that are damaged here failed partition={} error={}",
+                    "Fetching records to repair a corrupt segment failed partition={} error={}",
                     log.topicPartition(),
                     fetched.error());
         }

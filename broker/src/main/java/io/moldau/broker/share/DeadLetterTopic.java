@@ -75,7 +75,7 @@ public final class DeadLetterTopic implements DeadLetters {
     /// Why a topic must not have a group's letters; empty if it may.
     static String unfit(String topic, boolean exists, DeadLetterSettings settings) {
         if (topic.startsWith("__")) {
-            return "a topic for dead letters must not have a name that begins with __";
+            return "the name of a dead-letter topic must not begin with __";
         }
         if (!topic.startsWith(settings.namePrefix())) {
             return "its name must begin with '" + settings.namePrefix()
@@ -114,7 +114,7 @@ public final class DeadLetterTopic implements DeadLetters {
                 String topic = services.settings().topic(groupId);
                 TopicImage image = services.image().get().topics().topic(topic);
                 String unfit = topic.isEmpty()
-                        ? "the group names no topic any more (errors.deadletterqueue.topic.name)"
+                        ? "the group no longer has a dead-letter topic (errors.deadletterqueue.topic.name)"
                         : unfit(topic, image != null, services.settings());
                 if (!unfit.isEmpty()) {
                     giveUp(topic, unfit);
@@ -124,7 +124,11 @@ public final class DeadLetterTopic implements DeadLetters {
                     send(topic, image);
                 }
             } catch (RuntimeException e) {
-                LOG.error("Dead letters failed group={} partition={}", groupId, from.topicPartition(), e);
+                LOG.error(
+                        "Writing to the dead-letter topic failed group={} partition={}",
+                        groupId,
+                        from.topicPartition(),
+                        e);
                 loseRest();
             }
         }
@@ -190,7 +194,8 @@ public final class DeadLetterTopic implements DeadLetters {
 
         private void giveUp(String topic, String reason) {
             LOG.warn(
-                    "Records are given up without dead letters group={} partition={} firstOffset={} topic={}: {}",
+                    "Records are archived without being written to the dead-letter topic group={}"
+                            + " partition={} firstOffset={} topic={}: {}",
                     groupId,
                     from.topicPartition(),
                     left.getFirst().first(),
@@ -216,7 +221,7 @@ public final class DeadLetterTopic implements DeadLetters {
                     found.collect(data.records());
                 } catch (IOException | MalformedMessageException | ApiException e) {
                     LOG.warn(
-                            "Dead letters without their records partition={}: {}",
+                            "Writing to the dead-letter topic without the original records partition={}: {}",
                             from.topicPartition(),
                             e.getMessage());
                 }

@@ -377,7 +377,9 @@ final class InFlightRecords {
                         "offset " + Math.max(run.first(), it.first()) + " is not locked by the member: "
                                 + (run.change() != null
                                         ? "it was acknowledged before"
-                                        : lock == null ? "its lock has run out or it is done with" : "another has it"));
+                                        : lock == null
+                                                ? "its lock has expired, or it is archived"
+                                                : "another member has acquired it"));
             }
         }
         return null;

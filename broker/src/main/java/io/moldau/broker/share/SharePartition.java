@@ -248,7 +248,7 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     private void loadLater(String reason) {
-        LOG.debug("Share state is loaded again soon key={} reason={}", key, reason);
+        LOG.debug("Share state will be reloaded key={} reason={}", key, reason);
         retrySoon(this::loadAgain);
     }
 
@@ -405,7 +405,7 @@ public final class SharePartition implements PartitionWatcher {
             LOG.debug("A batch is delivered unverified key={} offset={} reason={}", key, first.first(), e.getMessage());
         } catch (MalformedMessageException e) {
             LOG.warn(
-                    "A share group passes over an unreadable batch key={} offsets={}-{} reason={}",
+                    "A share group skips an unreadable batch key={} offsets={}-{} reason={}",
                     key,
                     first.first(),
                     first.last(),

@@ -68,7 +68,7 @@ final class StoredState {
                         : new Loaded.Failed(forClient(error), reason(error, it.errorMessage()));
             }
         }
-        return new Loaded.Failed(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's answer has no such partition");
+        return new Loaded.Failed(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's response has no such partition");
     }
 
     private static Loaded found(ReadShareGroupStateResponseData.PartitionResult it) {
@@ -115,11 +115,11 @@ final class StoredState {
                         : new Answer(forClient(error), reason(error, it.errorMessage()));
             }
         }
-        return new Answer(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's answer has no such partition");
+        return new Answer(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's response has no such partition");
     }
 
     private static String reason(Errors error, @Nullable String message) {
-        return "the share coordinator says " + error + (message == null ? "" : ": " + message);
+        return "the share coordinator returned " + error + (message == null ? "" : ": " + message);
     }
 
     private static boolean isPassing(Errors error) {

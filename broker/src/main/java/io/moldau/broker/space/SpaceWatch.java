@@ -76,7 +76,7 @@ public final class SpaceWatch implements AutoCloseable {
         try {
             delayMs = look();
         } catch (RuntimeException e) {
-            faults.handle("a look at the free space", e);
+            faults.handle("check of free disk space", e);
         }
         lookAgainAfter(delayMs);
     }

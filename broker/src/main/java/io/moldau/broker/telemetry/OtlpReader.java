@@ -79,7 +79,7 @@ final class OtlpReader {
         try {
             reader.data();
         } catch (IOException e) {
-            throw new MalformedMessageException("These are no OTLP metrics: " + e.getMessage());
+            throw new MalformedMessageException("Invalid OTLP metrics: " + e.getMessage());
         }
         return new ClientMetrics(reader.about, reader.metrics, reader.leftOff);
     }

@@ -23,7 +23,7 @@ final class CertificateChange {
             return null;
         }
         if (next == null) {
-            return "there is no certificate any more. Name one, or restart the node.";
+            return "no certificate is configured any more. Set one, or restart the node.";
         }
         if (!otherName && !old.getSubjectX500Principal().equals(next.getSubjectX500Principal())) {
             return "the new certificate is of " + next.getSubjectX500Principal().getName() + ", the old one of "

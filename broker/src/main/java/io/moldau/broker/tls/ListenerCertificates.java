@@ -104,7 +104,7 @@ public final class ListenerCertificates {
             }
             if (certificate.getNotBefore().toInstant().isAfter(now)) {
                 return "the certificate of " + subject + " is valid from "
-                        + certificate.getNotBefore().toInstant() + " on. Look at this machine's clock.";
+                        + certificate.getNotBefore().toInstant() + " on. Check this machine's clock.";
             }
         }
         return null;
@@ -181,7 +181,7 @@ public final class ListenerCertificates {
             if (other) {
                 X509Certificate own = read.certificate();
                 LOG.info(
-                        "new connections go by other certificates listener={} subject=\"{}\" expires={}",
+                        "Certificates reloaded for new connections listener={} subject=\"{}\" expires={}",
                         next.name(),
                         own == null ? "" : own.getSubjectX500Principal().getName(),
                         own == null ? "" : own.getNotAfter().toInstant());
@@ -190,7 +190,7 @@ public final class ListenerCertificates {
             refused = marks;
             state = state(material, state.renewals(), String.valueOf(e.getMessage()));
             LOG.warn(
-                    "new certificates cannot be used, the old ones stay listener={} reason=\"{}\"",
+                    "New certificates cannot be used, keeping the old ones listener={} reason=\"{}\"",
                     next.name(),
                     e.getMessage());
         }

@@ -104,7 +104,7 @@ final class Pem {
                     info.getAlgParameters());
             return info.getKeySpec(cipher);
         } catch (IOException | InvalidKeySpecException | InvalidKeyException e) {
-            throw new InvalidKeyException("the password does not open the private key", e);
+            throw new InvalidKeyException("the password does not decrypt the private key", e);
         }
     }
 }

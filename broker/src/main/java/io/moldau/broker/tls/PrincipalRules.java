@@ -140,7 +140,7 @@ public final class PrincipalRules {
             try {
                 return Pattern.compile(pattern);
             } catch (PatternSyntaxException e) {
-                throw wrong("'" + pattern + "' is no regular expression: " + e.getDescription());
+                throw wrong("'" + pattern + "' is not a valid regular expression: " + e.getDescription());
             }
         }
 

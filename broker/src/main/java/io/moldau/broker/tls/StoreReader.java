@@ -47,7 +47,7 @@ public final class StoreReader {
         KeyEntry own = reader.own();
         if (own == null && needsKey) {
             throw new ConfigException("Listener " + settings.name()
-                    + " speaks TLS and has no certificate. Set ssl.keystore.location, or listener.name."
+                    + " uses TLS and has no certificate. Set ssl.keystore.location, or listener.name."
                     + settings.name().toLowerCase(Locale.ROOT) + ".ssl.keystore.location, to a key store.");
         }
         List<X509Certificate> trusted = reader.trusted();
@@ -120,8 +120,7 @@ public final class StoreReader {
             }
         }
         if (pem && password != null) {
-            throw refused(
-                    TlsKeys.KEYSTORE_PASSWORD, "PEM has no password for the whole. Set ssl.key.password instead.");
+            throw refused(TlsKeys.KEYSTORE_PASSWORD, "a PEM key store has no password. Set ssl.key.password instead.");
         }
         if (key != null) {
             return pemEntry(TlsKeys.KEYSTORE_KEY, key, Objects.requireNonNull(chain));
@@ -155,7 +154,7 @@ public final class StoreReader {
             }
             return checked(from, new KeyEntry(key, chain));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw refused(from, e.getMessage() + ". Look at the text and at ssl.key.password.");
+            throw refused(from, e.getMessage() + ". Check the text and at ssl.key.password.");
         }
     }
 
@@ -274,8 +273,8 @@ public final class StoreReader {
         if (trusted.isEmpty()) {
             throw refused(
                     from,
-                    "there is no trusted certificate in it. Import that of the authority"
-                            + (pem ? "." : ", and look at ssl.truststore.password."));
+                    "there is no trusted certificate in it. Import the certificate authority's"
+                            + (pem ? "." : ", and check ssl.truststore.password."));
         }
         return trusted;
     }
@@ -293,10 +292,10 @@ public final class StoreReader {
             throw refused(
                     from,
                     wrongPassword
-                            ? "the password does not open " + location + ". Look at "
+                            ? "the password does not open " + location + ". Check "
                                     + type.name().replace(".type", ".password") + "."
-                            : location + " is no store of type " + settings.get(type) + " (" + e.getMessage()
-                                    + "). Look at " + type.name() + ".");
+                            : location + " is not a store of type " + settings.get(type) + " (" + e.getMessage()
+                                    + "). Check " + type.name() + ".");
         } catch (GeneralSecurityException e) {
             throw refused(from, location + " cannot be used: " + e.getMessage() + ".");
         }
@@ -315,12 +314,12 @@ public final class StoreReader {
             }
             return bytes;
         } catch (NoSuchFileException | InvalidPathException e) {
-            throw refused(key, "there is no file " + location + ". Name one that is there.");
+            throw refused(key, "there is no file " + location + ". Name an existing one.");
         } catch (IOException e) {
             throw refused(
                     key,
                     location + " cannot be read (" + e.getClass().getSimpleName()
-                            + "). Give the user that runs this node the right to read it.");
+                            + "). Make it readable for the user that runs this node.");
         }
     }
 

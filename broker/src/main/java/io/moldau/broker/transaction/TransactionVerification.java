@@ -219,10 +219,9 @@ public final class TransactionVerification {
     private static AppendOutcome rejected(Errors error) {
         var message = switch (error) {
             case NOT_ENOUGH_REPLICAS ->
-                "the transaction coordinator cannot be asked at the moment whether the partition is in the "
-                        + "transaction";
+                "the transaction coordinator is not available to verify that the partition is in the" + " transaction";
             case INVALID_TXN_STATE, TRANSACTION_ABORTABLE -> "the partition is not in the transaction";
-            default -> "the transaction coordinator says " + error;
+            default -> "the transaction coordinator returned " + error;
         };
         return new AppendOutcome.Rejected(error, message, List.of());
     }

@@ -102,7 +102,7 @@ class NodeConfigTest {
     @Test
     void whatIsNotBuiltIsRefusedWithTheReason() {
         assertRefused(
-                "Known without loading is org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "The only supported class is org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "authorizer.class.name",
                 "com.example.Mine");
         assertRefused("plug-ins are not supported", "ssl.engine.factory.class", "com.example.Mine");
@@ -175,7 +175,7 @@ class NodeConfigTest {
                 "controller",
                 "listeners",
                 "PLAINTEXT://:9092,CONTROLLER://:9093");
-        assertRefused("nobody can connect to 0.0.0.0", "advertised.listeners", "PLAINTEXT://0.0.0.0:9092");
+        assertRefused("clients cannot connect to 0.0.0.0", "advertised.listeners", "PLAINTEXT://0.0.0.0:9092");
     }
 
     @Test
@@ -275,7 +275,7 @@ class NodeConfigTest {
         assertThat(config("authorizer.class.name", authorizer, "allow.everyone.if.no.acl.found", "true")
                         .hasAuthorizer())
                 .isTrue();
-        assertRefused("nobody could make the first ACL", "authorizer.class.name", authorizer);
+        assertRefused("no principal could create the first ACL", "authorizer.class.name", authorizer);
         assertRefused(
                 "super.users is empty",
                 "authorizer.class.name",

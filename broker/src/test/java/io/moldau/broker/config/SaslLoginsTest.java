@@ -160,7 +160,7 @@ class SaslLoginsTest {
         return Stream.of(
                 mistake(
                         "no mechanism",
-                        List.of("sasl.enabled.mechanisms", "nobody could log in"),
+                        List.of("sasl.enabled.mechanisms", "no client could authenticate"),
                         "sasl.enabled.mechanisms",
                         ""),
                 mistake(
@@ -214,7 +214,7 @@ class SaslLoginsTest {
                         List.of(jaas, "must end with ';'"),
                         jaas,
                         PLAIN + "user_a=\"" + PASSWORD + "\""),
-                mistake("an open quote", List.of(jaas, "does not end"), jaas, PLAIN + "user_a=\"" + PASSWORD + ";"),
+                mistake("an open quote", List.of(jaas, "is not closed"), jaas, PLAIN + "user_a=\"" + PASSWORD + ";"),
                 mistake("no flag", List.of(jaas, "required"), jaas, PLAIN.replace("required", "") + "user_a=a;"),
                 mistake(
                         "the node may not log in at its like",
@@ -271,11 +271,11 @@ class SaslLoginsTest {
                         "i"),
                 mistake(
                         "nodes without a token",
-                        List.of("no token to log in by OAUTHBEARER", "sasl.oauthbearer.token.endpoint.url"),
+                        List.of("no token to authenticate with OAUTHBEARER", "sasl.oauthbearer.token.endpoint.url"),
                         nodesWithTokens()),
                 mistake(
                         "nodes with tokens that nobody takes",
-                        List.of("sasl.jaas.config", "takes only signed ones"),
+                        List.of("sasl.jaas.config", "accepts only signed ones"),
                         nodesWithTokens("sasl.jaas.config", TOKEN + "unsecuredLoginStringClaim_sub=node;")),
                 mistake(
                         "a token's life of no number",

@@ -130,7 +130,7 @@ class ControllersTest {
         assertThatThrownBy(answer::join)
                 .hasCauseInstanceOf(ApiException.class)
                 .hasRootCauseMessage(
-                        "No active controller answered in time; the last one asked said NOT_CONTROLLER: ask another");
+                        "No active controller responded in time; the last error was NOT_CONTROLLER: ask another");
         assertThat(((ApiException) answer.exceptionNow()).error()).isEqualTo(Errors.REQUEST_TIMED_OUT);
         // Pauses grow to 50 ms and no further.
         assertThat(member(1).asked + member(2).asked + member(3).asked).isBetween(60, 250);

@@ -68,12 +68,12 @@ class TokenSourcesTest {
         String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/token";
         var origin = new TokenOrigin.Provider(url, "node", "very-secret", "", 5_000, 5_000);
         try {
-            assertThatThrownBy(() -> token(origin)).hasMessage(url + " gives none to client node: status 403");
+            assertThatThrownBy(() -> token(origin)).hasMessage(url + " issued no token to client node: status 403");
         } finally {
             server.stop(0);
         }
         assertThatThrownBy(() -> token(origin))
-                .hasMessageContaining(url + " gives none to client node")
+                .hasMessageContaining(url + " issued no token to client node")
                 .message()
                 .doesNotContain("very-secret");
     }

@@ -127,7 +127,7 @@ class BearerTest {
         assertThat(outcome(mechanism, PROVIDER.signed("RS256", "rsa", claims(OK.replace("kafka", "y"), now, now + 99))))
                 .contains("audience");
         assertThat(outcome(mechanism, PROVIDER.signed("RS256", "rsa", claims(OK.replace("alice", " "), now, now + 99))))
-                .contains("names nobody");
+                .contains("no subject");
         assertThat(outcome(mechanism, PROVIDER.signed("RS256", "rsa", "{" + OK + "}")))
                 .contains("exp");
         assertThat(outcome(mechanism, "a.b")).contains("cannot be read");
@@ -240,7 +240,7 @@ class BearerTest {
                 "{\"alg\":\"dir\",\"enc\":\"A128GCM\"}",
                 "{\"a\":".repeat(3000))) {
             String token = Base64.getUrlEncoder().encodeToString(header.getBytes(UTF_8)) + ".e30.AAAA";
-            assertThat(outcome(mechanism, token)).as(header).startsWith("the token is not good");
+            assertThat(outcome(mechanism, token)).as(header).startsWith("the token is invalid");
         }
         for (String payload : List.of(
                 "null",
@@ -250,7 +250,7 @@ class BearerTest {
                 claims(OK + ",\"nbf\":" + Long.MAX_VALUE, now, now + 100))) {
             assertThat(outcome(mechanism, PROVIDER.signed("RS256", "rsa", payload)))
                     .as(payload)
-                    .startsWith("the token is not good");
+                    .startsWith("the token is invalid");
         }
     }
 }

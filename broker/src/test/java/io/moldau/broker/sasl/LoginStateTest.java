@@ -133,7 +133,7 @@ class LoginStateTest {
     void theMechanismStays() {
         LoginState login = in(Phase.OPEN);
         assertThat(login.handshake("SCRAM-SHA-256", V1, true, now)).isEqualTo(Errors.NONE);
-        assertThat(login.reasonAgainstExchange()).contains("SCRAM-SHA-256", "cannot go on by", "PLAIN");
+        assertThat(login.reasonAgainstExchange()).contains("SCRAM-SHA-256", "cannot re-authenticate with", "PLAIN");
     }
 
     @Test

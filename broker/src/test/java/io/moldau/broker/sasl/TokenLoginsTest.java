@@ -67,7 +67,7 @@ class TokenLoginsTest {
         exchange.finish(new byte[0]);
         assertThatThrownBy(() -> exchange.finish("{\"status\":\"invalid_token\"}".getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(PeerLoginException.class)
-                .hasMessageContaining("does not take the token of node", "invalid_token");
+                .hasMessageContaining("rejected the token of node", "invalid_token");
     }
 
     @Test
@@ -75,6 +75,6 @@ class TokenLoginsTest {
         assertThat(TokenLogins.tokenIn("{\"access_token\":\"a.b.c\",\"expires_in\":300}"))
                 .isEqualTo("a.b.c");
         assertThatThrownBy(() -> TokenLogins.tokenIn("{\"id\":1}")).hasMessageContaining("no access_token");
-        assertThatThrownBy(() -> TokenLogins.tokenIn("<html>")).hasMessageContaining("the answer is no JSON");
+        assertThatThrownBy(() -> TokenLogins.tokenIn("<html>")).hasMessageContaining("the response is not JSON");
     }
 }

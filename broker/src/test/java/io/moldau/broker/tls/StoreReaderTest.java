@@ -99,7 +99,7 @@ class StoreReaderTest {
         };
         assertThat(read(settings).key()).isEqualTo(NODE.key());
         settings[7] = "wrong";
-        assertRefused("the password does not open the private key", settings);
+        assertRefused("the password does not decrypt the private key", settings);
         settings[7] = "";
         assertRefused("the private key is encrypted and has no password", settings);
     }
@@ -128,8 +128,7 @@ class StoreReaderTest {
         assertRefused("Set ssl.keystore.password", "ssl.keystore.location", store);
         assertRefused("Set ssl.keystore.location", "ssl.keystore.password", PASSWORD);
         assertRefused("there is no file /nowhere", "ssl.keystore.location", "/nowhere", "ssl.keystore.password", "x");
-        assertRefused(
-                "Look at ssl.keystore.password", "ssl.keystore.location", store, "ssl.keystore.password", "wrong");
+        assertRefused("Check ssl.keystore.password", "ssl.keystore.location", store, "ssl.keystore.password", "wrong");
         assertRefused("has no private key", "ssl.keystore.location", trusted, "ssl.keystore.password", PASSWORD);
         assertRefused(
                 "Set it to PEM", "ssl.keystore.key", NODE.keyPem(), "ssl.keystore.certificate.chain", NODE.chainPem());
@@ -144,13 +143,13 @@ class StoreReaderTest {
                 "ssl.keystore.certificate.chain",
                 NODE.chainPem());
         assertRefused(
-                "is no store of type JKS",
+                "is not a store of type JKS",
                 "ssl.keystore.location",
                 NODE.pemFile(directory.resolve("node.pem")),
                 "ssl.keystore.password",
                 PASSWORD);
         assertRefused(
-                "Look at ssl.truststore.password",
+                "Check ssl.truststore.password",
                 "ssl.keystore.location",
                 store,
                 "ssl.keystore.password",

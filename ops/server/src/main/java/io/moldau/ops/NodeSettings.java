@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -108,7 +109,21 @@ public final class NodeSettings {
 
     private static Map<String, String> read(Path file, Findings findings) {
         try {
-            return PropertiesFile.read(file);
+            Map<String, String> settings = PropertiesFile.read(file);
+            if (settings.isEmpty()) {
+                findings.warning("The configuration file " + file + " has no settings.");
+            }
+            List<String> quoted = settings.entrySet().stream()
+                    .filter(setting -> setting.getValue().length() > 1
+                            && setting.getValue().startsWith("\"")
+                            && setting.getValue().endsWith("\""))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (!quoted.isEmpty()) {
+                findings.warning("In a properties file, quotation marks are part of the value. Check "
+                        + String.join(", ", quoted) + ".");
+            }
+            return settings;
         } catch (NoSuchFileException _) {
             findings.error("There is no file " + file + ". Name a file of broker properties.");
         } catch (IOException e) {

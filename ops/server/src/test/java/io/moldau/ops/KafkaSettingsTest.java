@@ -61,6 +61,15 @@ class KafkaSettingsTest {
     }
 
     @Test
+    void anEmptyFileAndQuotedValuesAreNamed() throws IOException {
+        assertThat(check("").warnings()).singleElement().asString().contains("has no settings");
+        assertThat(check("broker.rack=\"north\"").warnings())
+                .singleElement()
+                .asString()
+                .contains("quotation marks", "broker.rack");
+    }
+
+    @Test
     void foreignKeysGiveOneWarningForEachKind() throws IOException {
         var check = check("""
                 process.roles=broker,controller

@@ -76,13 +76,13 @@ public final class AlterClientQuotasHandler implements RequestHandler<AlterClien
                     .filter(host -> !isKnown(host))
                     .findFirst()
                     .ifPresentOrElse(
-                            host -> refused.add(
-                                    AlterClientQuotas.failure(
-                                            entry,
-                                            new ApiException(
-                                                    Errors.INVALID_REQUEST,
-                                                    host
-                                                            + " is no address, and no name that this broker can look up. Give the clients' IP address."))),
+                            host -> refused.add(AlterClientQuotas.failure(
+                                    entry,
+                                    new ApiException(
+                                            Errors.INVALID_REQUEST,
+                                            host
+                                                    + " is neither an IP address nor a host name that this broker can resolve. Use the"
+                                                    + " clients' IP address."))),
                             () -> left.add(entry));
         }
         request.setEntries(left);

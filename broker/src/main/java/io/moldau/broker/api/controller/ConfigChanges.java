@@ -73,8 +73,9 @@ final class ConfigChanges {
         if (!ConfigResource.Type.exists(resource.type())) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "The resource type " + resource.type() + " has no configuration. Known are 2 (topic), 4"
-                            + " (broker), 8 (broker logger), 16 (client metrics), 32 (group).");
+                    "The resource type " + resource.type()
+                            + " has no configuration. Valid values are 2 (topic), 4 (broker), 8 (broker logger), 16"
+                            + " (client metrics), 32 (group).");
         }
         ConfigResource.Type type = ConfigResource.Type.forCode(resource.type());
         if (type == ConfigResource.Type.BROKER && !resource.name().isEmpty()) {
@@ -96,12 +97,12 @@ final class ConfigChanges {
         }
         if (!twice.isEmpty()) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "A resource names each key at most once; these are there twice: " + twice);
+                    Errors.INVALID_REQUEST, "A resource may name each key at most once; duplicates: " + twice);
         }
         if (!withoutValue.isEmpty()) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "These keys come without a value; give one, or delete the key: " + String.join(", ", withoutValue));
+                    "These keys have no value; set one, or delete the key: " + String.join(", ", withoutValue));
         }
     }
 

@@ -42,7 +42,8 @@ public final class CreateAclsHandler implements RequestHandler<CreateAclsRequest
         if (!hasAuthorizer) {
             throw new ApiException(
                     Errors.SECURITY_DISABLED,
-                    "This cluster checks no ACLs, so it takes none. Set authorizer.class.name on every node.");
+                    "No authorizer is configured, so ACLs cannot be created. Set authorizer.class.name on"
+                            + " every node.");
         }
         forwarder.forward(
                 context,

@@ -39,7 +39,8 @@ public final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequest
         if (!hasAuthorizer) {
             throw new ApiException(
                     Errors.SECURITY_DISABLED,
-                    "This cluster checks no ACLs, so it deletes none. Set authorizer.class.name on every node.");
+                    "No authorizer is configured, so ACLs cannot be deleted. Set authorizer.class.name on"
+                            + " every node.");
         }
         forwarder.forward(
                 context,

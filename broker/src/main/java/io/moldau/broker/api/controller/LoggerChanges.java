@@ -18,8 +18,7 @@ public final class LoggerChanges {
     private static final Logger LOG = LoggerFactory.getLogger(LoggerChanges.class);
 
     static final ApiError ONE_BY_ONE = new ApiError(
-            Errors.INVALID_REQUEST,
-            "Log levels are not replaced as a whole: change single ones, by IncrementalAlterConfigs.");
+            Errors.INVALID_REQUEST, "Log levels cannot be changed with AlterConfigs. Use IncrementalAlterConfigs.");
 
     private static final byte SET = 0;
     private static final byte DELETE = 1;
@@ -62,14 +61,13 @@ public final class LoggerChanges {
         if (change.configOperation() == DELETE) {
             if (logger.equals(LogLevels.ROOT)) {
                 throw new ApiException(
-                        Errors.INVALID_REQUEST,
-                        "Logger root must have a level, since it is the one above all others. Set it to INFO instead.");
+                        Errors.INVALID_REQUEST, "The root logger must have a level. Set it to INFO instead.");
             }
         } else if (!LogLevels.NAMES.contains(String.valueOf(change.value()))) {
             throw new ApiException(
                     Errors.INVALID_CONFIG,
-                    "Logger " + logger + " cannot be set to " + change.value() + ", which is no level. Take one of "
-                            + String.join(", ", LogLevels.NAMES) + ".");
+                    "Logger " + logger + " cannot be set to " + change.value()
+                            + ", which is not a log level. Use one of " + String.join(", ", LogLevels.NAMES) + ".");
         }
     }
 

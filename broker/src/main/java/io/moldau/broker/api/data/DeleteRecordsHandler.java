@@ -108,12 +108,12 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
             Partition partition = partitions.online(new TopicPartition(topic, it.partitionIndex()));
             if (ProduceHandler.INTERNAL_TOPICS.contains(topic)) {
                 throw new ApiException(
-                        Errors.INVALID_TOPIC_EXCEPTION, topic + " is internal: its records are not deleted on request");
+                        Errors.INVALID_TOPIC_EXCEPTION, topic + " is an internal topic: its records cannot be deleted");
             }
             if (!partition.settings().log().delete()) {
                 throw new ApiException(
                         Errors.POLICY_VIOLATION,
-                        "cleanup.policy of " + topic + " is without delete, so its records stay");
+                        "cleanup.policy of " + topic + " does not include delete, so its records cannot be deleted");
             }
             int leaderEpoch = partition.leaderEpoch();
             return new Deleted(partition, leaderEpoch, partition.deleteRecordsBefore(it.offset(), leaderEpoch), answer);

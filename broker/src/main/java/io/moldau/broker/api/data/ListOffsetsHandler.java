@@ -140,7 +140,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         long timestamp = asked.timestamp();
         if (timestamp < 0 && version < lowestVersion(timestamp)) {
             throw new ApiException(
-                    Errors.UNSUPPORTED_VERSION, "timestamp " + timestamp + " means nothing in version " + version);
+                    Errors.UNSUPPORTED_VERSION, "timestamp " + timestamp + " is not supported in version " + version);
         }
         Partition partition = partitions.online(name);
         Errors refused = partition.checkLeader(asked.currentLeaderEpoch());
@@ -182,7 +182,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     private static ApiException notAvailable(short version, TopicPartition partition) {
         return new ApiException(
                 version >= OFFSET_NOT_AVAILABLE_VERSION ? Errors.OFFSET_NOT_AVAILABLE : Errors.LEADER_NOT_AVAILABLE,
-                "the new leader of " + partition + " does not know yet what is committed");
+                "the new leader of " + partition + " does not know its high watermark yet");
     }
 
     /// Since which version a timestamp below zero has a meaning.

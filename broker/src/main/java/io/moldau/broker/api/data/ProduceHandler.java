@@ -426,7 +426,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                     acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
                 case AppendOutcome.Unverified it -> {
-                    fail(answer, Errors.INVALID_TXN_STATE, "the transaction coordinator was not asked");
+                    fail(answer, Errors.INVALID_TXN_STATE, "the transaction was not verified with its coordinator");
                     decided();
                 }
                 case AppendOutcome.Rejected it -> {
@@ -511,7 +511,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
         }
 
         private void giveUp() {
-            endWaits("the client is gone");
+            endWaits("the client disconnected");
         }
 
         private void endWaits(String reason) {

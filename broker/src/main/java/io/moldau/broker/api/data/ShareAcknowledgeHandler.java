@@ -38,7 +38,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
         if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
             throw new ApiException(
                     Errors.INVALID_SHARE_SESSION_EPOCH,
-                    "a session begins with a ShareFetch, not with acknowledgements");
+                    "a share session must begin with ShareFetch, not ShareAcknowledge");
         }
         ShareSession session = services.sessions()
                 .next(sender, request.shareSessionEpoch(), services.time().nanoseconds());

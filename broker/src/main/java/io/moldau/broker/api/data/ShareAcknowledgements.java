@@ -66,7 +66,7 @@ record ShareAcknowledgements(Map<PartitionId, List<Acknowledgement>> all, boolea
     static String readableTopic(RequestContext context, PartitionRegistry partitions, PartitionId id) {
         String topic = partitions.topicName(id.topicId());
         if (!context.rights().allowTopic(AclOperation.READ, topic)) {
-            throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED, "no right to read topic '" + topic + "'");
+            throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic '" + topic + "'");
         }
         return topic;
     }

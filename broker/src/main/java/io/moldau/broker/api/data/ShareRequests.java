@@ -24,7 +24,7 @@ final class ShareRequests {
     static void requireEnabled(MetadataImage image) {
         if (!image.features().hasShareGroups()) {
             throw new ApiException(
-                    Errors.UNSUPPORTED_VERSION, "Share groups are switched off. Raise the feature share.version.");
+                    Errors.UNSUPPORTED_VERSION, "Share groups are disabled. Raise the feature share.version.");
         }
     }
 
@@ -33,10 +33,11 @@ final class ShareRequests {
     /// @throws ApiException INVALID_REQUEST or GROUP_AUTHORIZATION_FAILED
     static ShareSession.Key sender(RequestContext context, @Nullable String groupId, @Nullable String memberId) {
         if (groupId == null) {
-            throw new ApiException(Errors.INVALID_REQUEST, "the request names no group");
+            throw new ApiException(Errors.INVALID_REQUEST, "the request has no group id");
         }
         if (!context.rights().allowGroup(AclOperation.READ, groupId)) {
-            throw new ApiException(Errors.GROUP_AUTHORIZATION_FAILED, "no right to read as group '" + groupId + "'");
+            throw new ApiException(
+                    Errors.GROUP_AUTHORIZATION_FAILED, "not authorized to read as group '" + groupId + "'");
         }
         return new ShareSession.Key(groupId, ShareMember.requireId(memberId));
     }
@@ -47,7 +48,7 @@ final class ShareRequests {
                 (result, failure) -> {
                     try {
                         if (failure != null) {
-                            throw new IllegalStateException("what never fails has failed", failure);
+                            throw new IllegalStateException("unexpected failure", failure);
                         }
                         next.accept(result);
                     } catch (RuntimeException e) {

@@ -74,8 +74,12 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
     }
 
     private static void requireUsable(RequestContext context, Set<String> topics) {
-        refuse(topics, TopicNames::isInternal, "The program names ", ", which only brokers may use.");
-        refuse(topics, topic -> !TopicNames.isValid(topic), "The program names ", ", which cannot be names of topics.");
+        refuse(topics, TopicNames::isInternal, "The topology names ", ", which only brokers may use.");
+        refuse(
+                topics,
+                topic -> !TopicNames.isValid(topic),
+                "The topology names ",
+                ", which are not valid topic names.");
         for (var topic : topics) {
             if (!context.rights().allowTopic(AclOperation.DESCRIBE, topic)) {
                 throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -20,7 +20,7 @@ record StreamsGroupTopologyDescriptionUpdateHandler(GroupCoordinator coordinator
         if (!enabled) {
             throw new ApiException(
                     Errors.UNSUPPORTED_VERSION,
-                    "Descriptions of topologies are not kept here: set moldau.streams.topology.descriptions.max.bytes.");
+                    "Topology descriptions are disabled: set" + " moldau.streams.topology.descriptions.max.bytes.");
         }
         coordinator.storeTopologyDescription(
                 request,

@@ -82,10 +82,10 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler<AlterRep
             moves.move(partition, directory);
             return Errors.NONE;
         } catch (ApiException e) {
-            LOG.info("A replica is not moved partition={} to={} reason={}", partition, directory, e.getMessage());
+            LOG.info("Replica not moved partition={} to={} reason={}", partition, directory, e.getMessage());
             return e.error();
         } catch (StorageException e) {
-            LOG.info("A replica is not moved partition={} to={} reason={}", partition, directory, e.getMessage());
+            LOG.info("Replica not moved partition={} to={} reason={}", partition, directory, e.getMessage());
             return Errors.KAFKA_STORAGE_ERROR;
         }
     }

@@ -43,7 +43,8 @@ public final class DescribeAclsHandler implements RequestHandler<DescribeAclsReq
         if (!hasAuthorizer) {
             throw new ApiException(
                     Errors.SECURITY_DISABLED,
-                    "This cluster checks no ACLs, so it lists none. Set authorizer.class.name on every node.");
+                    "No authorizer is configured, so ACLs cannot be listed. Set authorizer.class.name on"
+                            + " every node.");
         }
         AclFilter filter = new AclFilter(
                 ResourceType.forCode(request.resourceTypeFilter()),

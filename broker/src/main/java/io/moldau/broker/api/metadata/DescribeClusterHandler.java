@@ -72,7 +72,7 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
                     .setErrorMessage(
                             known
                                     ? "This listener is " + (onController ? "the controllers'" : "the brokers'")
-                                            + ": ask one of the "
+                                            + ": send the request to one of the "
                                             + (onController ? "brokers'" : "controllers'") + " for the others."
                                     : "The endpoint type " + asked + " is unknown: it is 1 for brokers, 2 for"
                                             + " controllers."));

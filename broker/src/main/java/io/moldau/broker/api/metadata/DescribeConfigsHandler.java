@@ -108,8 +108,9 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         if (!ConfigResource.Type.exists(resource.resourceType())) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "The resource type " + resource.resourceType() + " has no configuration. Known are 2 (topic), 4"
-                            + " (broker), 8 (broker logger), 16 (client metrics), 32 (group).");
+                    "The resource type " + resource.resourceType()
+                            + " has no configuration. Valid values are 2 (topic), 4 (broker), 8 (broker logger), 16"
+                            + " (client metrics), 32 (group).");
         }
         String name = resource.resourceName();
         return switch (ConfigResource.Type.forCode(resource.resourceType())) {

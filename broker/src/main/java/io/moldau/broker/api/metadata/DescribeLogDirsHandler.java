@@ -118,7 +118,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
         try {
             return result.setTotalBytes(logDirs.totalBytes(directory)).setUsableBytes(logDirs.usableBytes(directory));
         } catch (IOException e) {
-            LOG.warn("Size of the volume unknown directory={}", directory, e);
+            LOG.warn("Cannot determine the size of the volume directory={}", directory, e);
             return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         }
     }

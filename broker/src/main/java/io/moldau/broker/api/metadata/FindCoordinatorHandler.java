@@ -105,7 +105,7 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
                         ? ApiError.NONE
                         : new ApiError(
                                 Errors.INVALID_REQUEST,
-                                "'" + key + "' is no key of a share coordinator: group:topicId:partition.");
+                                "'" + key + "' is not a valid share coordinator key: use group:topicId:partition.");
             case TRANSACTION ->
                 context.rights().allow(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
                         ? ApiError.NONE
@@ -124,8 +124,8 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
                 context.apiVersion() < 6
                         ? new ApiError(
                                 Errors.INVALID_REQUEST,
-                                "Share coordinators can be looked for from version 6 on, this is "
-                                        + context.apiVersion() + ".")
+                                "Finding a share coordinator needs version 6 or later, this is " + context.apiVersion()
+                                        + ".")
                         : context.rights().allowCluster(AclOperation.CLUSTER_ACTION)
                                 ? ApiError.NONE
                                 : ApiError.of(Errors.CLUSTER_AUTHORIZATION_FAILED);

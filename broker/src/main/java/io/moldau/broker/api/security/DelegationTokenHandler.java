@@ -34,7 +34,8 @@ public final class DelegationTokenHandler<Q extends Message> implements RequestH
         if (context.principal().equals(LoginState.ANONYMOUS) || (identity != null && identity.byToken())) {
             throw new ApiException(
                     Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
-                    "Delegation token requests need a login of their own, and not one by a token.");
+                    "Delegation token requests need an authenticated connection that does not itself use"
+                            + " a delegation token.");
         }
     }
 

@@ -39,7 +39,7 @@ public final class Refusals {
             return;
         }
         LOG.info(
-                "login refused listener={} peer={} mechanism={} user={} reason=\"{}\" notTold={}",
+                "Authentication failed listener={} peer={} mechanism={} user={} reason=\"{}\"" + " suppressed={}",
                 listener,
                 address,
                 printable(mechanism),

@@ -57,8 +57,8 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
                             .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
                             .setErrorMessage(
                                     listener == null
-                                            ? "This listener takes no SASL. Set the client's security.protocol=PLAINTEXT."
-                                            : "This connection is logged in already. Begin with SaslHandshake to log in again."));
+                                            ? "This listener does not use SASL. Set the client's security.protocol=PLAINTEXT."
+                                            : "This connection is already authenticated. Send SaslHandshake to re-authenticate."));
             return;
         }
         var attempt = new Attempt(
@@ -83,7 +83,8 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
             }
             case Success success -> accept(attempt, success);
             case Refusal refusal -> refuse(attempt, refusal, null);
-            case Interruption(String reason) -> attempt.context().disconnect("the login was interrupted: " + reason);
+            case Interruption(String reason) ->
+                attempt.context().disconnect("authentication was interrupted: " + reason);
             case Judgement judgement -> judge(attempt, judgement);
             case Work work -> work(attempt, work);
         }
@@ -127,7 +128,7 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
         if (now - attempt.sinceNanos() > LONGEST_WAIT_NANOS) {
             refuse(
                     attempt,
-                    new Refusal(null, "too many wrong passwords before this one, which was not looked at"),
+                    new Refusal(null, "too many failed attempts; this password was not checked"),
                     judgement.user());
             return;
         }

@@ -61,7 +61,7 @@ public final class DescribeProducersHandler implements RequestHandler<DescribePr
         var response = new PartitionResponse().setPartitionIndex(id.partition());
         try {
             if (!TopicNames.isValid(id.topic())) {
-                throw new ApiException(Errors.INVALID_TOPIC_EXCEPTION, "no topic can be named '" + id.topic() + "'");
+                throw new ApiException(Errors.INVALID_TOPIC_EXCEPTION, "invalid topic name '" + id.topic() + "'");
             }
             var partition = partitions.online(id);
 

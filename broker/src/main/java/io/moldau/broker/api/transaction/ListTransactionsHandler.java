@@ -50,7 +50,7 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         } catch (PatternSyntaxException e) {
             throw new ApiException(
                     Errors.INVALID_REGULAR_EXPRESSION,
-                    "'" + expression + "' is no regular expression: " + e.getMessage());
+                    "'" + expression + "' is not a valid regular expression: " + e.getMessage());
         }
     }
 }

@@ -41,7 +41,7 @@ record DynamicGroupSettings(ConfigResolver resolver, Supplier<MetadataImage> ima
             case CONSUMER -> CONSUMER;
             case STREAMS -> STREAMS;
             case SHARE -> SHARE;
-            case CLASSIC -> throw Invariant.unreachable("members of classic groups say their time-outs themselves");
+            case CLASSIC -> throw Invariant.unreachable("members of classic groups set their own timeouts");
         };
     }
 

@@ -88,7 +88,7 @@ public final class ShareStateComponent implements Component {
         } catch (ApiException e) {
             // The next coordinator, or the next round, will do it.
             LOG.info(
-                    "Records that share groups need no more are still there: partition={}-{} offset={} error={}",
+                    "Cannot delete obsolete share state records partition={}-{} offset={} error={}",
                     ShareStateTopic.NAME,
                     partition,
                     offset,

@@ -34,7 +34,7 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Co
                 cleaners.adjust();
             }
         });
-        node.closings().add("log scrub", node.tasks().start("log-scrub", "the check of the logs", scrub()));
+        node.closings().add("log scrub", node.tasks().start("log-scrub", "scrubbing of the logs", scrub()));
     }
 
     private ScrubTask scrub() {

@@ -78,8 +78,9 @@ public final class MemoryUpkeep implements AutoCloseable {
             if (fresh > 0) {
                 loggedRefusals.put(share.use(), refusals);
                 LOG.warn(
-                        "A share of memory is used up, and growth was refused. Remove what is no longer needed, or restart the node with a"
-                                + " larger MOLDAU_HEAP share={} refused={} usedBytes={} limitBytes={}",
+                        "A memory limit is reached, and requests were rejected. Remove what is no longer"
+                                + " needed, or restart the node with a larger MOLDAU_HEAP share={} refused={}"
+                                + " usedBytes={} limitBytes={}",
                         share.use().label(),
                         fresh,
                         share.used(),

@@ -221,7 +221,7 @@ public final class ReplicaComponent implements Component {
     public void start() {
         long intervalMs =
                 Math.clamp(config.get(ReplicationKeys.REPLICA_LAG_TIME_MAX_MS) / 2, 1, MOST_BETWEEN_CHECKS_MS);
-        node.tasks().every(intervalMs, "a look at the followers", this::checkFollowers);
+        node.tasks().every(intervalMs, "check of follower lag", this::checkFollowers);
         // Moves that the last process left unfinished.
         movers.wake();
     }

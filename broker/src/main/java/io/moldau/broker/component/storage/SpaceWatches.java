@@ -27,7 +27,7 @@ public final class SpaceWatches {
         spaces.addAll(watched);
         node.closings()
                 .opened(
-                        "watch over free space",
+                        "disk space monitor",
                         new SpaceWatch(
                                 watched,
                                 logs,

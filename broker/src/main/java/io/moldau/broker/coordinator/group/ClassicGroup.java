@@ -353,8 +353,8 @@ public final class ClassicGroup implements Group {
             if (!current.equals(memberId)) {
                 throw new ApiException(
                         Errors.FENCED_INSTANCE_ID,
-                        "Instance " + groupInstanceId + " of group " + groupId + " is member " + current
-                                + " by now, no longer " + memberId + ".");
+                        "Instance " + groupInstanceId + " of group " + groupId + " is member " + current + " now, not "
+                                + memberId + ".");
             }
         }
         if (!has(memberId)) {

@@ -285,7 +285,7 @@ final class ClassicMembers {
         var member = group.member(memberId, instanceId);
         if (!member.isClassic()) {
             throw new ApiException(
-                    Errors.UNKNOWN_MEMBER_ID, "Member " + memberId + " does not speak the classic protocol.");
+                    Errors.UNKNOWN_MEMBER_ID, "Member " + memberId + " does not use the classic protocol.");
         }
         if (member.epoch() != generation) {
             throw new ApiException(

@@ -84,7 +84,7 @@ final class ConsumerGroupPlanner {
             throw new ApiException(
                     Errors.UNRELEASED_INSTANCE_ID,
                     "Instance " + instanceId + " of group " + draft.groupId() + " is member " + holder.id()
-                            + " until that leaves.");
+                            + " until that member leaves.");
         }
         return replace(draft, holder, memberId);
     }

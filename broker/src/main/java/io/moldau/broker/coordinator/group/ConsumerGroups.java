@@ -90,17 +90,20 @@ final class ConsumerGroups {
         require(request.instanceId() == null || !request.instanceId().isBlank(), "InstanceId must not be empty.");
         require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
         if (epoch == CurrentAssignment.JOINING) {
-            require(request.rebalanceTimeoutMs() != -1, "Who joins must say its RebalanceTimeoutMs.");
+            require(request.rebalanceTimeoutMs() != -1, "A joining member must set RebalanceTimeoutMs.");
             var owned = request.topicPartitions();
-            require(owned != null && owned.isEmpty(), "Who joins must own nothing: TopicPartitions must be empty.");
+            require(
+                    owned != null && owned.isEmpty(),
+                    "A joining member must not own anything: TopicPartitions must be empty.");
             require(
                     request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null,
-                    "Who joins must subscribe: SubscribedTopicNames or SubscribedTopicRegex must be given.");
+                    "A joining member must subscribe: SubscribedTopicNames or SubscribedTopicRegex must"
+                            + " be given.");
         } else {
             require(epoch >= CurrentAssignment.LEFT_STATIC, "There is no MemberEpoch " + epoch + ".");
             require(
                     epoch != CurrentAssignment.LEFT_STATIC || request.instanceId() != null,
-                    "Only a static member comes back: InstanceId must be given.");
+                    "Only a static member can leave temporarily: InstanceId must be given.");
         }
         var assignor = request.serverAssignor();
         if (assignor != null && config.assignor(assignor) == null) {
@@ -185,7 +188,7 @@ final class ConsumerGroups {
         if (group.size() >= config.maxSize() && group.members().get(memberId) == null) {
             throw new ApiException(
                     Errors.GROUP_MAX_SIZE_REACHED,
-                    "Group " + group.groupId() + " has " + config.maxSize() + " members, as many as it may have.");
+                    "Group " + group.groupId() + " has " + config.maxSize() + " members, which is the maximum.");
         }
     }
 

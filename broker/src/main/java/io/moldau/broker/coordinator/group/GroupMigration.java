@@ -68,7 +68,7 @@ final class GroupMigration {
                 names.addAll(upgrade(group, member, topics, draft));
             }
         } catch (MalformedMessageException malformed) {
-            throw staysClassic(group, "what a member says of itself cannot be read: " + malformed.getMessage());
+            throw staysClassic(group, "a member's metadata cannot be parsed: " + malformed.getMessage());
         }
         draft.write(ConsumerGroupRecords.epoch(group.groupId(), group.generationId(), topics.hash(names)));
         draft.write(ConsumerGroupRecords.targetEpoch(group.groupId(), group.generationId(), 0));
@@ -85,10 +85,11 @@ final class GroupMigration {
 
     private void requireUpgradable(ClassicGroup group) {
         if (!config.consumer().migration().allowsUpgrade()) {
-            throw staysClassic(group, "the broker's settings do not let groups move to the consumer protocol");
+            throw staysClassic(
+                    group, "group.consumer.migration.policy does not allow upgrades to the consumer protocol");
         }
         if (!group.usesConsumerProtocol()) {
-            throw staysClassic(group, "its members are no consumers");
+            throw staysClassic(group, "its members are not consumers");
         }
         if (group.size() > config.consumer().maxSize()) {
             throw staysClassic(group, "it has more members than a consumer group may have");
@@ -108,7 +109,7 @@ final class GroupMigration {
         var assignment = EmbeddedProtocol.assignment(member.assignment());
         var userData = assignment.userData();
         if (userData != null && userData.length > 0) {
-            throw staysClassic(group, "its assignor keeps data of its own in the assignment, which would be lost");
+            throw staysClassic(group, "its assignor stores user data in the assignment, which would be lost");
         }
         var partitions = new TreeMap<Uuid, Set<Integer>>();
         for (var topic : assignment.assignedPartitions()) {

@@ -534,7 +534,8 @@ public final class GroupShard implements CoordinatorShard {
             case StreamsGroupTargetAssignmentMetadataKey key -> replay(StreamsGroup.empty(key.groupId()), record);
             case StreamsGroupTargetAssignmentMemberKey key -> replay(StreamsGroup.empty(key.groupId()), record);
             case StreamsGroupCurrentMemberAssignmentKey key -> replay(StreamsGroup.empty(key.groupId()), record);
-            default -> throw Invariant.unreachable("a record of type " + record.type() + " was decoded for nothing");
+            default ->
+                throw Invariant.unreachable("a record of type " + record.type() + " was decoded but is not handled");
         }
     }
 

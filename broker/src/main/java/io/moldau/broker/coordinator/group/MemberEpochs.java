@@ -24,7 +24,7 @@ final class MemberEpochs {
             throw new ApiException(
                     Errors.FENCED_MEMBER_EPOCH,
                     "Member " + memberId + " is in epoch " + epoch + ", not " + said
-                            + ". Give up everything and join again.");
+                            + ". Abandon all partitions and rejoin.");
         }
     }
 }

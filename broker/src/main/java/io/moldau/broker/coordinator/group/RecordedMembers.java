@@ -35,7 +35,7 @@ final class RecordedMembers {
         if (!holderId.equals(memberId)) {
             throw new ApiException(
                     Errors.FENCED_INSTANCE_ID,
-                    "Instance " + instanceId + " of group " + groupId + " is member " + holderId + " by now, no longer "
+                    "Instance " + instanceId + " of group " + groupId + " is member " + holderId + " now, not "
                             + memberId + ".");
         }
     }

@@ -85,7 +85,7 @@ final class ShareGroups {
         require(request.rackId() == null || !request.rackId().isBlank(), "RackId must not be empty.");
         require(
                 request.memberEpoch() != Assignment.JOINING || (topics != null && !topics.isEmpty()),
-                "Who joins must subscribe: SubscribedTopicNames must be given.");
+                "A joining member must subscribe: SubscribedTopicNames must be given.");
         require(request.memberEpoch() >= Assignment.LEAVING, "There is no MemberEpoch " + request.memberEpoch() + ".");
     }
 
@@ -148,7 +148,7 @@ final class ShareGroups {
         if (known == null && group.size() >= config.maxSize()) {
             throw new ApiException(
                     Errors.GROUP_MAX_SIZE_REACHED,
-                    "Group " + group.groupId() + " has " + config.maxSize() + " members, as many as it may have.");
+                    "Group " + group.groupId() + " has " + config.maxSize() + " members, which is the maximum.");
         }
         if (joins) {
             return known == null ? ShareMember.unknown(request.memberId()) : known;
@@ -159,7 +159,7 @@ final class ShareGroups {
             throw new ApiException(
                     Errors.FENCED_MEMBER_EPOCH,
                     "Member " + member.id() + " is in epoch " + member.epoch() + ", not " + request.memberEpoch()
-                            + ". Let go of all partitions and join again.");
+                            + ". Abandon all partitions and rejoin.");
         }
         return member;
     }

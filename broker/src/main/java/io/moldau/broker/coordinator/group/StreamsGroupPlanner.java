@@ -75,7 +75,7 @@ final class StreamsGroupPlanner {
             throw new ApiException(
                     Errors.UNRELEASED_INSTANCE_ID,
                     "Instance " + instanceId + " of group " + draft.groupId() + " is member " + holder.id()
-                            + " until that leaves.");
+                            + " until that member leaves.");
         }
         return replace(draft, holder, memberId);
     }
@@ -113,7 +113,7 @@ final class StreamsGroupPlanner {
             if (said == null) {
                 throw new ApiException(
                         Errors.FENCED_MEMBER_EPOCH,
-                        "The topology of group " + draft.groupId() + " is lost. Join again, which says it anew.");
+                        "The topology of group " + draft.groupId() + " is unknown. Rejoin and send it again.");
             }
             draft.write(StreamsGroupRecords.topology(draft.groupId(), said));
             return said;

@@ -65,7 +65,7 @@ final class StreamsGroups {
 
     private static void validate(StreamsGroupHeartbeatRequestData request) {
         int epoch = request.memberEpoch();
-        require(!request.memberId().isBlank(), "The heartbeat has a blank MemberId. A member draws its own id.");
+        require(!request.memberId().isBlank(), "The heartbeat has a blank MemberId. A member generates its own id.");
         require(!request.groupId().isBlank(), "The heartbeat names no group. Set application.id.");
         require(
                 request.instanceId() == null || !request.instanceId().isBlank(),
@@ -80,17 +80,17 @@ final class StreamsGroups {
                 request.activeTasks() != null && request.standbyTasks() != null && request.warmupTasks() != null;
         require(saysNone || saysAll, "Send all three lists of tasks (active, standby, warm-up), or none.");
         if (epoch == CurrentAssignment.JOINING) {
-            require(request.rebalanceTimeoutMs() != -1, "Who joins must say its RebalanceTimeoutMs.");
-            require(request.topology() != null, "Who joins must say its Topology.");
+            require(request.rebalanceTimeoutMs() != -1, "A joining member must set RebalanceTimeoutMs.");
+            require(request.topology() != null, "A joining member must set Topology.");
             var owned = owned(request);
             require(
                     owned != null && owned.isEmpty(),
-                    "Who joins must own nothing: all three lists of tasks are empty.");
+                    "A joining member must not own anything: all three lists of tasks are empty.");
         } else {
-            require(request.topology() == null, "Only who joins may say its Topology.");
+            require(request.topology() == null, "Only a joining member may set Topology.");
             require(
                     epoch != CurrentAssignment.LEFT_STATIC || request.instanceId() != null,
-                    "Only a static member comes back: InstanceId must be given.");
+                    "Only a static member can leave temporarily: InstanceId must be given.");
         }
     }
 
@@ -203,7 +203,7 @@ final class StreamsGroups {
         if (!isKnown && group.size() >= settings.maxSize()) {
             throw new ApiException(
                     Errors.GROUP_MAX_SIZE_REACHED,
-                    "Group " + group.groupId() + " has " + settings.maxSize() + " members, as many as it may have.");
+                    "Group " + group.groupId() + " has " + settings.maxSize() + " members, which is the maximum.");
         }
     }
 
@@ -254,8 +254,8 @@ final class StreamsGroups {
 
     /// @throws ApiException what the member is told instead
     void storeDescription(StreamsGroupTopologyDescriptionUpdateRequestData update) {
-        require(!update.memberId().isBlank(), "A description comes from a member: give its MemberId.");
-        require(!update.groupId().isBlank(), "A description is that of a group: give its GroupId.");
+        require(!update.memberId().isBlank(), "A topology description needs a MemberId.");
+        require(!update.groupId().isBlank(), "A topology description needs a GroupId.");
         if (!(groups.find(update.groupId()) instanceof StreamsGroup group)) {
             throw notFound(update.groupId());
         }

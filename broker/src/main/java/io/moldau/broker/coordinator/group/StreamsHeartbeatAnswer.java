@@ -104,20 +104,19 @@ final class StreamsHeartbeatAnswer {
         if (member.metadata().topologyEpoch() < topologyEpoch) {
             status.add(status(
                     StreamsStatus.STALE_TOPOLOGY,
-                    "The group has topology " + topologyEpoch + " by now, and this member has topology "
-                            + member.metadata().topologyEpoch() + ": restart it with the new program."));
+                    "The group has topology " + topologyEpoch + " now, and this member has topology "
+                            + member.metadata().topologyEpoch() + ": restart it with the new topology."));
         }
         switch (delay) {
             case NONE -> {}
             case FIRST_MEMBERS ->
-                status.add(
-                        status(
-                                StreamsStatus.ASSIGNMENT_DELAYED,
-                                "The group waits for more members before it gives out tasks (streams.initial.rebalance.delay.ms)."));
-            case INTERVAL ->
                 status.add(status(
                         StreamsStatus.ASSIGNMENT_DELAYED,
-                        "Tasks were given out a moment ago; the next time is due soon."));
+                        "The group waits for more members before it assigns tasks"
+                                + " (streams.initial.rebalance.delay.ms)."));
+            case INTERVAL ->
+                status.add(status(
+                        StreamsStatus.ASSIGNMENT_DELAYED, "The assignment is delayed by the assignment interval."));
         }
         var problem = checked.plan().problem();
         if (problem != null) {
@@ -128,15 +127,15 @@ final class StreamsHeartbeatAnswer {
             status.add(status(
                     StreamsStatus.SHUTDOWN_APPLICATION,
                     "Member " + stoppedBy
-                            + " has failed for good and asked for all members to stop; its log says why."));
+                            + " has hit a fatal error and requested the shutdown of all members; see its log."));
         }
         var missingTags = new TreeSet<>(settings.rackAwareTags());
         missingTags.removeAll(member.metadata().clientTags().keySet());
         if (!missingTags.isEmpty() && context.apiVersion() >= CLIENT_TAGS_VERSION) {
             status.add(status(
                     StreamsStatus.MISSING_CLIENT_TAGS,
-                    "The group spreads standby tasks by " + missingTags + ", which this member does not say: set"
-                            + " client.tag.NAME for each in its properties."));
+                    "The group spreads standby tasks by " + missingTags
+                            + ", which this member does not set: add client.tag.NAME for each to its properties."));
         }
         return status;
     }

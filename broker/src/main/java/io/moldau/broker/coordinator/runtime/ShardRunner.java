@@ -308,7 +308,7 @@ final class ShardRunner<S extends CoordinatorShard> {
         long now = services.time().nanoseconds();
         if (now - nextRefusalLogNanos >= 0) {
             nextRefusalLogNanos = now + REFUSAL_LOG_INTERVAL_NANOS;
-            LOG.warn("An operation of a coordinator was refused: partition={} reason=\"{}\"", partition, reason);
+            LOG.warn("Coordinator operation rejected partition={} reason=\"{}\"", partition, reason);
         }
         services.metrics().batchFailed(partition, Errors.MESSAGE_TOO_LARGE, 1);
         return false;

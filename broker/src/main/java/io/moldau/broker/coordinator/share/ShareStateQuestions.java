@@ -127,7 +127,7 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
 
     private static ApiError unavailable(SharePartitionKey key, String why) {
         return new ApiError(
-                Errors.COORDINATOR_NOT_AVAILABLE, "The share coordinator of " + key + " is not to be had: " + why);
+                Errors.COORDINATOR_NOT_AVAILABLE, "The share coordinator of " + key + " is not available: " + why);
     }
 
     /// A loop, because this node's own coordinator may respond at once, and a client decides how much waits.
@@ -202,7 +202,7 @@ final class ShareStateQuestions<Q extends Message, P, R extends Message, A> impl
                 later(
                         asked,
                         unavailable(
-                                asked.key, failure == null ? "its answer is not whole" : "" + failure.getMessage()));
+                                asked.key, failure == null ? "its response is incomplete" : "" + failure.getMessage()));
                 continue;
             }
             var error = api.error(result);

@@ -119,7 +119,7 @@ final class ShareStateShard implements CoordinatorShard {
         } else if (state == null && states.size() >= config.maxStates()) {
             refusal = new ApiError(
                     Errors.COORDINATOR_NOT_AVAILABLE,
-                    "This coordinator remembers as many partitions of share groups as it may, " + config.maxStates()
+                    "This coordinator has reached its limit of share partitions, " + config.maxStates()
                             + ". Delete groups that are not used.");
         } else if (state == null && !memory.admits(Claim.GROWTH, weight(key, 0))) {
             refusal = new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, memory.refuse());
@@ -322,7 +322,8 @@ final class ShareStateShard implements CoordinatorShard {
     private static ApiError fenced(ShareState state, int stateEpoch) {
         return new ApiError(
                 Errors.FENCED_STATE_EPOCH,
-                "The state was begun anew in epoch " + state.stateEpoch() + ", the request is of " + stateEpoch + ".");
+                "The state was reinitialized in epoch " + state.stateEpoch() + ", the request is of " + stateEpoch
+                        + ".");
     }
 
     private static ApiError negative(String what, int value) {

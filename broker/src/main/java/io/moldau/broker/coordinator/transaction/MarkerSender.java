@@ -367,7 +367,8 @@ public final class MarkerSender implements AutoCloseable {
             job.given = true;
             jobs.remove(job.markers.transactionalId(), job);
             LOG.info(
-                    "The end of a transaction is left to others: transactionalId={} partition={} coordinatorEpoch={} error={}",
+                    "Transaction marker left to the next coordinator transactionalId={} partition={}"
+                            + " coordinatorEpoch={} error={}",
                     job.markers.transactionalId(),
                     partition,
                     job.markers.coordinatorEpoch(),

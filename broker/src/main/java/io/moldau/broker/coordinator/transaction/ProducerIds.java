@@ -72,7 +72,7 @@ public final class ProducerIds {
         }
         if (full) {
             callback.failed(new ApiError(
-                    Errors.COORDINATOR_LOAD_IN_PROGRESS, "too many producers wait for the controller's answer"));
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS, "too many producers wait for the controller's response"));
         } else if (id >= 0) {
             callback.allocated(id);
         }
@@ -106,7 +106,7 @@ public final class ProducerIds {
                 ? Errors.forCode((short) response.getErrorCode()) + " " + response.getErrorMessage()
                 : failure instanceof ApiException refused ? refused.error().toString() : String.valueOf(failure);
         var error =
-                new ApiError(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the controller gave out no producer ids: " + cause);
+                new ApiError(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the controller allocated no producer ids: " + cause);
         for (Callback callback : failed) {
             callback.failed(error);
         }

@@ -717,7 +717,7 @@ public final class TransactionShard implements CoordinatorShard {
     @Override
     public void replay(long producerId, short producerEpoch, CoordinatorRecord record) {
         if (!(record.key() instanceof TransactionLogKey key)) {
-            throw Invariant.unreachable("a record of type " + record.type() + " was decoded for nothing");
+            throw Invariant.unreachable("a record of type " + record.type() + " was decoded but is not handled");
         }
         if (record.value() instanceof TransactionLogValue value) {
             transactions.put(key.transactionalId(), TransactionRecords.state(value));

@@ -294,7 +294,7 @@ final class ReplicaFetcher {
         }
         if (state.phase() == Phase.FAILED) {
             LOG.error(
-                    "Following stopped, the log failed partition={} leader={}",
+                    "Replication stopped, the log failed partition={} leader={}",
                     it.partition.topicPartition(),
                     leaderId);
         }
@@ -601,7 +601,7 @@ final class ReplicaFetcher {
         LeaderAnswer answer = answer(data);
         if (answer instanceof LeaderAnswer.Failed(Errors error)) {
             LOG.debug(
-                    "Fetch refused partition={} leader={} leaderEpoch={} error={}",
+                    "Fetch rejected partition={} leader={} leaderEpoch={} error={}",
                     it.partition.topicPartition(),
                     leaderId,
                     asked.leaderEpoch(),
@@ -637,7 +637,7 @@ final class ReplicaFetcher {
             }
             case Effect.TruncateTo(long offset) -> {
                 LOG.info(
-                        "Cutting the log partition={} offset={} logEnd={} leader={} leaderEpoch={}",
+                        "Truncating the log partition={} offset={} logEnd={} leader={} leaderEpoch={}",
                         it.partition.topicPartition(),
                         offset,
                         asked.fetchOffset(),
@@ -741,7 +741,7 @@ final class ReplicaFetcher {
             FollowerOutcome seen = outcome;
             if (outcome instanceof FollowerOutcome.Failed(Errors error, String message)) {
                 LOG.warn(
-                        "Following failed partition={} leader={} error={} {}",
+                        "Replication failed partition={} leader={} error={} {}",
                         it.partition.topicPartition(),
                         leaderId,
                         error,
@@ -767,7 +767,10 @@ final class ReplicaFetcher {
         }
         if (connectFailures == 1) {
             LOG.info(
-                    "No answer from a leader leader={} address={} reason={}", leaderId, address, String.valueOf(cause));
+                    "No response from the leader leader={} address={} reason={}",
+                    leaderId,
+                    address,
+                    String.valueOf(cause));
         }
         disconnect();
     }

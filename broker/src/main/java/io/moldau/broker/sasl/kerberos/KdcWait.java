@@ -33,7 +33,7 @@ final class KdcWait {
     /// @throws ExecutionException if the question fails with anything else
     <T> T ask(Callable<T> question) throws LoginException, ExecutionException {
         if (!open.tryAcquire()) {
-            throw new LoginException(MOST_OPEN + " questions to the KDC are open: " + remedy());
+            throw new LoginException(MOST_OPEN + " requests to the KDC are pending: " + remedy());
         }
         var task = new FutureTask<>(question);
         Thread.ofVirtual().name("moldau-kdc").start(() -> {
@@ -46,7 +46,7 @@ final class KdcWait {
         try {
             return task.get(longest.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new LoginException("the KDC did not answer within " + longest.toMillis() + " ms: " + remedy());
+            throw new LoginException("the KDC did not respond within " + longest.toMillis() + " ms: " + remedy());
         } catch (InterruptedException e) {
             task.cancel(true);
             Thread.currentThread().interrupt();
@@ -60,6 +60,6 @@ final class KdcWait {
     }
 
     private static String remedy() {
-        return "look whether the kdc of krb5.conf can be reached from here";
+        return "check that the kdc of krb5.conf is reachable from this node";
     }
 }

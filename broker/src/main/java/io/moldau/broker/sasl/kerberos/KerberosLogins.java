@@ -96,8 +96,8 @@ public final class KerberosLogins implements PeerMechanism {
                 Throwable cause = wrapped instanceof CompletionException && wrapped.getCause() != null
                         ? wrapped.getCause()
                         : wrapped;
-                throw new PeerLoginException("no login at the Kerberos service " + credentials.service() + "/" + host
-                        + ": " + KerberosMechanism.reason(cause));
+                throw new PeerLoginException("cannot authenticate to the Kerberos service " + credentials.service()
+                        + "/" + host + ": " + KerberosMechanism.reason(cause));
             }
         }
 

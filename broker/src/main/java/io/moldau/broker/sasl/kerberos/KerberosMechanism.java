@@ -128,7 +128,7 @@ public final class KerberosMechanism implements SaslMechanism {
                 Long end = TicketEnd.of(ticket, KeyTabs.keys(keys));
                 return end == null ? null : end + TicketEnd.CLOCK_SKEW_MS;
             } catch (IllegalArgumentException e) {
-                LOG.warn("a login by Kerberos does not end with its ticket reason=\"{}\"", e.getMessage());
+                LOG.warn("A Kerberos session will not expire with its ticket reason=\"{}\"", e.getMessage());
                 return null;
             }
         }

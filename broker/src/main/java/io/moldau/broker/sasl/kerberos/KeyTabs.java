@@ -32,12 +32,12 @@ final class KeyTabs {
             subject = logIn(login, false);
         } catch (LoginException | IllegalArgumentException e) {
             throw new ConfigException(login.setting() + " cannot be used: " + e.getMessage()
-                    + ". Look at its principal, and at krb5.conf.");
+                    + ". Check its principal, and at krb5.conf.");
         }
         Set<KeyTab> files = subject.getPrivateCredentials(KeyTab.class);
         for (KerberosPrincipal principal : subject.getPrincipals(KerberosPrincipal.class)) {
             if (files.stream().noneMatch(file -> file.getKeys(principal).length > 0)) {
-                throw new ConfigException(login.setting() + ": the key tab "
+                throw new ConfigException(login.setting() + ": the keytab "
                         + login.options().getOrDefault("keyTab", "of krb5.conf") + " has no key of " + principal
                         + ", or cannot be read. Write one there (kadmin: ktadd), and let the node's user read it.");
             }

@@ -169,7 +169,7 @@ final class LocalNames {
                 return name;
             }
         }
-        throw new NoLocalNameException("no rule is about the principal " + principal);
+        throw new NoLocalNameException("no rule matches the principal " + principal);
     }
 
     private static @Nullable String applied(Rule rule, List<String> parts, String principal)

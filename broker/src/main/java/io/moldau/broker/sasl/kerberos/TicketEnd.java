@@ -136,7 +136,7 @@ final class TicketEnd {
                             .toEpochMilli();
                 }
             }
-            throw new IllegalArgumentException("no key opens the ticket");
+            throw new IllegalArgumentException("no key decrypts the ticket");
         } catch (GeneralSecurityException | DateTimeParseException e) {
             throw new IllegalArgumentException("the ticket cannot be read", e);
         }

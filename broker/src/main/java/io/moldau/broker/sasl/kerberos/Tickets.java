@@ -89,7 +89,7 @@ final class Tickets {
         } catch (LoginException e) {
             String reason = "no ticket for this node: " + e.getMessage();
             if (last == null || !last.message.equals(reason)) {
-                LOG.warn("the KDC gives this node no ticket oldOneIsGood={} reason=\"{}\"", good, e.getMessage());
+                LOG.warn("The KDC issued no ticket to this node oldTicketValid={} reason=\"{}\"", good, e.getMessage());
             }
             failure = new Failure(reason, time.nanoseconds());
             if (known != null && good) {

@@ -249,7 +249,7 @@ class ControllerHandlersTest {
         "1, 0, a.B,  debug, INVALID_CONFIG, 'DEBUG, ERROR'",
         "1, 0, a.B,  LOUD,  INVALID_CONFIG, LOUD",
         "1, 1, c.D,  '',    INVALID_CONFIG, does not exist",
-        "1, 1, root, '',    INVALID_REQUEST, root must have a level",
+        "1, 1, root, '',    INVALID_REQUEST, root logger must have a level",
         "1, 2, a.B,  DEBUG, INVALID_REQUEST, operation 2",
         "1, 3, a.B,  DEBUG, INVALID_REQUEST, operation 3",
         "7, 0, a.B,  DEBUG, INVALID_REQUEST, broker 7",
@@ -288,7 +288,7 @@ class ControllerHandlersTest {
                 "'' | ''",
                 "/a,/c | names /c, which is not in log.dirs. There are /a, /b.",
                 "/a,/b,/a | names /a twice",
-                "*,/a | others beside it"
+                "*,/a | no other entry"
             })
     void onlyOwnLogDirectoriesAreCordoned(String value, String reason) {
         controller.answering(request -> new IncrementalAlterConfigsResponseData()

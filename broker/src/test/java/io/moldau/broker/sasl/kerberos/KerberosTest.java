@@ -176,7 +176,7 @@ class KerberosTest {
     @Test
     void whoHasNoNameByTheRulesIsRefused() throws PeerLoginException {
         assertThat(talk(server("RULE:[2:$1]"), client("alice", "kafka")))
-                .isEqualTo(new Refusal(null, "no rule is about the principal alice@EXAMPLE.ORG"));
+                .isEqualTo(new Refusal(null, "no rule matches the principal alice@EXAMPLE.ORG"));
     }
 
     @Test
@@ -252,7 +252,7 @@ class KerberosTest {
         try (var _ = silence(tcp, portOfTheKdc(configuration))) {
             assertThatThrownBy(() -> alice.begin("localhost").next(new byte[0]))
                     .isInstanceOf(PeerLoginException.class)
-                    .hasMessageContainingAll("did not answer within 200 ms", "krb5.conf");
+                    .hasMessageContainingAll("did not respond within 200 ms", "krb5.conf");
         } finally {
             System.setProperty(CONFIGURATION, kdc.configuration().toString());
             kdc.startAgain();
@@ -284,7 +284,7 @@ class KerberosTest {
             System.setProperty(CONFIGURATION, changed.toString());
             KerberosLogin first = login(clients, "alice");
             assertThatThrownBy(() -> hurried(first, longest).begin("localhost").next(new byte[0]))
-                    .hasMessageContaining("did not answer within");
+                    .hasMessageContaining("did not respond within");
             // Reading the file again would forget what was learnt.
             Map<String, String> options = new HashMap<>(first.options());
             options.remove("refreshKrb5Config");
@@ -296,7 +296,7 @@ class KerberosTest {
                 try {
                     found = later.begin("localhost").next(new byte[0]).length > 0;
                 } catch (PeerLoginException e) {
-                    assertThat(e).hasMessageContaining("did not answer within");
+                    assertThat(e).hasMessageContaining("did not respond within");
                 }
             }
         } finally {

@@ -283,7 +283,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 .toList();
         if (newRaftConfiguration.getOldPeersCount() == 0 && !voters.equals(loggedVoters)) {
             loggedVoters = voters;
-            LOG.info("Metadata quorum voters changed voters={} offset={}", voters, index);
+            LOG.info("Metadata quorum membership voters={} offset={}", voters, index);
         }
         onVotersChanged.changed(term, index, newRaftConfiguration);
     }

@@ -192,7 +192,7 @@ class KerberosIT {
         Await.until(
                 "a line in the log",
                 PATIENCE,
-                () -> output().contains("no rule is about the principal alice/robot@EXAMPLE.ORG"),
+                () -> output().contains("no rule matches the principal alice/robot@EXAMPLE.ORG"),
                 KerberosIT::output);
     }
 

@@ -56,7 +56,7 @@ class LogLevelsIT {
             socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes());
             assertThat(socket.getInputStream().read()).isNegative();
         }
-        assertThat(node.output()).contains("DEBUG ConnectionHandler - ", "the client speaks HTTP");
+        assertThat(node.output()).contains("DEBUG ConnectionHandler - ", "the client sent HTTP");
 
         assertThat(moldau("configs unset logger 1 io.moldau.broker.net").status())
                 .isZero();

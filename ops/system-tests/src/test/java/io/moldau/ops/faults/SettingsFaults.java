@@ -86,7 +86,7 @@ final class SettingsFaults {
         settings(
                 "session-bounds-crossed",
                 "`group.min.session.timeout.ms` above the maximum",
-                List.of("group.min.session.timeout.ms=9000", "group.max.session.timeout.ms=8000", "Lower the one"),
+                List.of("group.min.session.timeout.ms=9000", "group.max.session.timeout.ms=8000", "Lower the first"),
                 "group.min.session.timeout.ms=9000",
                 "group.max.session.timeout.ms=8000");
         settings(
@@ -103,7 +103,7 @@ final class SettingsFaults {
         settings(
                 "retention-of-nothing",
                 "`log.retention.ms=0`",
-                List.of("log.retention.ms", "-1 (for ever)"),
+                List.of("log.retention.ms", "-1 (forever)"),
                 "log.retention.ms=0");
         settings(
                 "voter-twice",
@@ -137,7 +137,7 @@ final class SettingsFaults {
         settings(
                 "advertised-everywhere",
                 "`advertised.listeners=PLAINTEXT://0.0.0.0:9092`",
-                List.of("advertised.listeners", "nobody can connect to 0.0.0.0", "Name the host"),
+                List.of("advertised.listeners", "clients cannot connect to 0.0.0.0", "Name the host"),
                 "advertised.listeners=PLAINTEXT://0.0.0.0:9092");
         settings(
                 "advertised-but-not-there",
@@ -163,7 +163,7 @@ final class SettingsFaults {
         settings(
                 "sasl-without-users",
                 "a listener with PLAIN and no user",
-                List.of("sasl.jaas.config names no user", "nobody could log in", "user_NAME"),
+                List.of("sasl.jaas.config names no user", "no client could authenticate", "user_NAME"),
                 "listeners=SASL_PLAINTEXT://localhost:9092",
                 "inter.broker.listener.name=SASL_PLAINTEXT",
                 "sasl.enabled.mechanisms=PLAIN");
@@ -186,7 +186,7 @@ final class SettingsFaults {
         settings(
                 "sasl-without-mechanism",
                 "a listener with SASL and an empty `sasl.enabled.mechanisms`",
-                List.of("sasl.enabled.mechanisms is empty", "nobody could log in", "SCRAM-SHA-512"),
+                List.of("sasl.enabled.mechanisms is empty", "no client could authenticate", "SCRAM-SHA-512"),
                 "listeners=SASL_PLAINTEXT://localhost:9092",
                 "inter.broker.listener.name=SASL_PLAINTEXT",
                 "sasl.enabled.mechanisms=");
@@ -223,7 +223,7 @@ final class SettingsFaults {
         settings(
                 "authorizer-without-super-users",
                 "an authorizer and no `super.users`",
-                List.of("super.users is empty", "nobody could make the first ACL", "User:admin"),
+                List.of("super.users is empty", "no principal could create the first ACL", "User:admin"),
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings(
                 "super-user-without-type",
@@ -235,7 +235,7 @@ final class SettingsFaults {
                 "`authorizer.class.name` with a class of one's own",
                 List.of(
                         "authorizer.class.name",
-                        "cannot be honoured",
+                        "is not supported",
                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
                 "authorizer.class.name=com.example.Mine");
         settings(

@@ -141,7 +141,7 @@ final class StartFaults {
         refused(
                 "controllers-unreachable",
                 "nobody listens at `controller.quorum.bootstrap.servers`",
-                List.of("No controller answered", "controller.quorum.bootstrap.servers", "controllers run"),
+                List.of("No controller responded", "controller.quorum.bootstrap.servers", "controllers run"),
                 stages -> {
                     Map<String, String> settings = alone(
                             stages.folder(),

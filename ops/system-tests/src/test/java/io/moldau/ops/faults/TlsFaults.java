@@ -97,12 +97,12 @@ final class TlsFaults {
         settings(
                 "tls-without-certificate",
                 "a listener with TLS and no key store",
-                List.of("Listener SSL speaks TLS and has no certificate", "Set ssl.keystore.location"),
+                List.of("Listener SSL uses TLS and has no certificate", "Set ssl.keystore.location"),
                 folder -> Map.of());
         settings(
                 "tls-key-store-missing",
                 "`ssl.keystore.location` with a file that is not there",
-                List.of("ssl.keystore.location", "there is no file /nowhere.pem", "Name one"),
+                List.of("ssl.keystore.location", "there is no file /nowhere.pem", "Name an existing one"),
                 folder -> pem(Path.of("/nowhere.pem")));
         settings(
                 "tls-key-store-of-another-type",
@@ -125,7 +125,7 @@ final class TlsFaults {
         settings(
                 "tls-wrong-password",
                 "`ssl.keystore.password` that does not open the key store",
-                List.of("ssl.keystore.location", "the password does not open", "Look at ssl.keystore.password"),
+                List.of("ssl.keystore.location", "the password does not open", "Check ssl.keystore.password"),
                 folder -> Map.of(
                         "ssl.keystore.location",
                         node().store(folder.resolve("node.p12")).toString(),
@@ -134,7 +134,7 @@ final class TlsFaults {
         settings(
                 "tls-trusts-everybody",
                 "`ssl.client.auth=required` without a trust store",
-                List.of("ssl.client.auth=required", "any public authority", "Set ssl.truststore.location"),
+                List.of("ssl.client.auth=required", "a public certificate authority", "Set ssl.truststore.location"),
                 folder -> {
                     Map<String, String> settings = new HashMap<>(pem(node().pemFile(folder.resolve("node.pem"))));
                     settings.put("ssl.client.auth", "required");
@@ -157,7 +157,7 @@ final class TlsFaults {
                 "a running broker is given a key store that is not there",
                 Fault.NONE,
                 "`configs set`",
-                List.of("listener.name.ssl.ssl.keystore.location", "there is no file /nowhere", "Name one"),
+                List.of("listener.name.ssl.ssl.keystore.location", "there is no file /nowhere", "Name an existing one"),
                 stages -> {
                     Path folder = stages.folder();
                     Path keys = node().pemFile(folder.resolve("node.pem"));

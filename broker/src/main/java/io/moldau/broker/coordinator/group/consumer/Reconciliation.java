@@ -64,8 +64,7 @@ public final class Reconciliation {
                 if (owned == null || !owned.isEmpty()) {
                     throw new ApiException(
                             Errors.FENCED_MEMBER_EPOCH,
-                            "This broker does not know the state the member is in. Give up all partitions and join"
-                                    + " again.");
+                            "This broker does not know the member's state. Abandon all partitions and rejoin.");
                 }
                 yield towardsTarget(current, targetEpoch);
             }

@@ -24,7 +24,7 @@ public final class TopicRegexes {
         } catch (PatternSyntaxException malformed) {
             throw new ApiException(
                     Errors.INVALID_REGULAR_EXPRESSION,
-                    "'" + regex + "' is no regular expression of RE2: " + malformed.getDescription() + ".");
+                    "'" + regex + "' is not a valid RE2 regular expression: " + malformed.getDescription() + ".");
         }
     }
 

@@ -45,7 +45,7 @@ public record StreamsTopology(int epoch, SortedMap<String, Subtopology> subtopol
         for (var part : said.subtopologies()) {
             if (!part.sourceTopicRegex().isEmpty()) {
                 throw new ApiException(
-                        Errors.INVALID_REQUEST, "Source topics have to be named: no regular expression is taken.");
+                        Errors.INVALID_REQUEST, "Source topics must be named: regular expressions are not supported.");
             }
             var subtopology = subtopology(part);
             requireSound(subtopology);

@@ -49,7 +49,7 @@ public final class TaskReconciliation {
                 if (owned == null || !owned.isEmpty()) {
                     throw new ApiException(
                             Errors.FENCED_MEMBER_EPOCH,
-                            "This broker does not know the state the member is in. Give up all tasks and join again.");
+                            "This broker does not know the member's state. Abandon all tasks and rejoin.");
                 }
                 yield towardsTarget(current, targetEpoch);
             }

@@ -76,7 +76,7 @@ public final class TopicPlanner {
         }
         long all = tasks.values().stream().mapToLong(TopicPlan.Part::tasks).sum();
         if (all > MOST_TASKS) {
-            throw StreamsTopology.invalid("The program has " + all + " tasks, and a group may have " + MOST_TASKS
+            throw StreamsTopology.invalid("The topology has " + all + " tasks, and a group may have " + MOST_TASKS
                     + ". Split it into several applications.");
         }
         var missing = missing();
@@ -84,7 +84,7 @@ public final class TopicPlanner {
                 ? null
                 : new Problem(
                         StreamsStatus.MISSING_INTERNAL_TOPICS,
-                        "Topics that the program keeps for itself are not there yet: "
+                        "Internal topics are missing: "
                                 + some(missing.stream()
                                         .map(CreatableTopic::name)
                                         .toList()));
@@ -104,8 +104,7 @@ public final class TopicPlanner {
         }
         if (!missing.isEmpty()) {
             throw new WrongTopics(
-                    StreamsStatus.MISSING_SOURCE_TOPICS,
-                    "The program reads what is not there; create it: " + some(missing));
+                    StreamsStatus.MISSING_SOURCE_TOPICS, "Source topics are missing; create them: " + some(missing));
         }
     }
 
@@ -140,13 +139,13 @@ public final class TopicPlanner {
         }
         if (open) {
             throw StreamsTopology.invalid(
-                    "How many partitions repartition topics need goes in a circle: the program writes into"
-                            + " what it derives them from. Give one of them a number of partitions.");
+                    "The partition counts of the repartition topics depend on each other in a cycle. Set"
+                            + " the number of partitions for one of them.");
         }
         for (var topic : repartitionTopics()) {
             if (!decided.containsKey(topic.name())) {
-                throw StreamsTopology.invalid("Nothing in the program writes into its repartition topic " + topic.name()
-                        + ", so nobody knows how many partitions it needs.");
+                throw StreamsTopology.invalid("Nothing in the topology writes to its repartition topic " + topic.name()
+                        + ", so its number of partitions cannot be determined.");
             }
         }
     }
@@ -207,7 +206,7 @@ public final class TopicPlanner {
         if (topics.values().stream().anyMatch(count -> count != partitions)) {
             throw new WrongTopics(
                     StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS,
-                    "Topics that are joined need equally many partitions, and these have not: " + topics);
+                    "Co-partitioned topics must have the same number of partitions, and these do not: " + topics);
         }
     }
 
@@ -241,7 +240,7 @@ public final class TopicPlanner {
             } else if (found != wanted) {
                 throw new WrongTopics(
                         StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS,
-                        "Topic " + topic.name() + " has " + found + " partitions, and the program needs " + wanted
+                        "Topic " + topic.name() + " has " + found + " partitions, and the topology needs " + wanted
                                 + ": reset the application, or restore the number.");
             }
         }

@@ -63,8 +63,7 @@ class TopicPlannerTest {
         });
         assertThat(problem(plan))
                 .isEqualTo(new TopicPlan.Problem(
-                        StreamsStatus.MISSING_INTERNAL_TOPICS,
-                        "Topics that the program keeps for itself are not there yet: counts, words"));
+                        StreamsStatus.MISSING_INTERNAL_TOPICS, "Internal topics are missing: counts, words"));
     }
 
     @Test
@@ -79,7 +78,7 @@ class TopicPlannerTest {
         assertThat(problem(plan(Map.of(), part("0", "e", "d", "c", "b"), part("1", "a"))))
                 .isEqualTo(new TopicPlan.Problem(
                         StreamsStatus.MISSING_SOURCE_TOPICS,
-                        "The program reads what is not there; create it: a, b, c and 2 more"));
+                        "Source topics are missing; create them: a, b, c and 2 more"));
     }
 
     @Test
@@ -87,7 +86,7 @@ class TopicPlannerTest {
         assertThat(problem(plan(Map.of("lines", 4, "words", 4, "counts", 3), wordCount())))
                 .isEqualTo(new TopicPlan.Problem(
                         StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS,
-                        "Topic counts has 3 partitions, and the program needs 4: reset the application, or restore the"
+                        "Topic counts has 3 partitions, and the topology needs 4: reset the application, or restore the"
                                 + " number."));
     }
 
@@ -112,7 +111,7 @@ class TopicPlannerTest {
         assertThat(problem(plan(Map.of("a", 2, "b", 3, "wide", 9), join(topic("re", 0), "a", "b"), FEEDER)))
                 .isEqualTo(new TopicPlan.Problem(
                         StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS,
-                        "Topics that are joined need equally many partitions, and these have not: {a=2, b=3}"));
+                        "Co-partitioned topics must have the same number of partitions, and these do not: {a=2, b=3}"));
     }
 
     @Test
@@ -128,10 +127,10 @@ class TopicPlannerTest {
         var loop = part("0").setRepartitionSourceTopics(List.of(topic("a", 0))).setRepartitionSinkTopics(List.of("a"));
         assertThatThrownBy(() -> plan(Map.of(), loop))
                 .isInstanceOf(ApiException.class)
-                .hasMessageContaining("in a circle");
+                .hasMessageContaining("in a cycle");
         var unfed = part("0").setRepartitionSourceTopics(List.of(topic("a", 0)));
         assertThatThrownBy(() -> plan(Map.of(), unfed))
                 .isInstanceOf(ApiException.class)
-                .hasMessageContaining("Nothing in the program writes into its repartition topic");
+                .hasMessageContaining("Nothing in the topology writes to its repartition topic");
     }
 }
