@@ -56,7 +56,8 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>${moldau.java}</executable>
-              <classpathScope>compile</classpathScope>
+              <!-- The generator needs jackson-databind, which only tests may use here. -->
+              <classpathScope>test</classpathScope>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
