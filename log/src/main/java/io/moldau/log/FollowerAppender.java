@@ -70,7 +70,7 @@ final class FollowerAppender {
             var batch = batches.batch();
             if (step != RecordBatches.Step.BATCH || !batch.isCrcValid()) {
                 throw new ApiException(
-                        Errors.CORRUPT_MESSAGE, "The leader of " + home.topicPartition() + " sent a damaged batch");
+                        Errors.CORRUPT_MESSAGE, "The leader of " + home.topicPartition() + " sent a corrupt batch");
             }
             if (batch.partitionLeaderEpoch() > leaderEpoch) {
                 break;

@@ -214,7 +214,7 @@ public final class FutureLog {
             }
         }
         LOG.info(
-                "Going on with a move partition={} directory={} segments={}",
+                "Resuming a move between log directories partition={} directory={} segments={}",
                 log.topicPartition(),
                 directory,
                 left.size());
@@ -402,7 +402,7 @@ public final class FutureLog {
 
     private static CorruptLogException damaged(Part part, int position) {
         return new CorruptLogException("The batch at byte " + position + " of '" + part.source.path()
-                + "' is damaged, so the log is not moved: have the replica repaired, and move it then");
+                + "' is corrupt, so the log is not moved: move it after the replica is repaired");
     }
 
     private void write(Part part, ByteBuffer bytes) {

@@ -98,7 +98,8 @@ final class LeaderAppender {
 
     private AppendOutcome refuse(RecordBatches.Step step) {
         return switch (step) {
-            case BATCH, END, TORN -> reject(Errors.INVALID_RECORD, "No whole record batch was sent to " + partition());
+            case BATCH, END, TORN ->
+                reject(Errors.INVALID_RECORD, "No complete record batch was sent to " + partition());
             case OTHER_MAGIC ->
                 reject(
                         Errors.INVALID_RECORD,

@@ -165,7 +165,8 @@ final class LogContent {
         producers.noteTransactions(loaded.logStartOffset());
         if (viewKnown && loaded.logEndOffset() != before.logEndOffset()) {
             LOG.error(
-                    "A log that was clean has another end than remembered partition={} remembered={} found={}",
+                    "The end offset of a cleanly closed log differs from the checkpoint partition={}"
+                            + " remembered={} found={}",
                     partition(),
                     before.logEndOffset(),
                     loaded.logEndOffset());
@@ -208,7 +209,7 @@ final class LogContent {
                     .within(environment.producerMemory())
                     .load();
         } catch (CorruptLogException e) {
-            LOG.error("A log is refused until the next start partition={} reason={}", partition(), e.getMessage());
+            LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());
             refusal = String.valueOf(e.getMessage());
             environment.watchList().add(partition());
             throw e;

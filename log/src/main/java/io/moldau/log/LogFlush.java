@@ -68,7 +68,7 @@ final class LogFlush {
 
         private synchronized void run(Force force) throws IOException {
             if (failure != null) {
-                throw new IOException("An earlier force failed: " + failure.getMessage(), failure);
+                throw new IOException("An earlier fsync failed: " + failure.getMessage(), failure);
             }
             try {
                 force.run();
@@ -205,7 +205,7 @@ final class LogFlush {
                 file.force();
             } catch (NoSuchFileException e) {
                 // Let go of since the plan was made, by retention or for a newer one: nothing refers to it any more.
-                LOG.trace("Not forced, for it is gone file={}", path);
+                LOG.trace("Skipping the fsync of a deleted file file={}", path);
             }
         }
     }

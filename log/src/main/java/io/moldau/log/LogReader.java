@@ -371,7 +371,7 @@ final class LogReader {
         for (var damage : guard.found(ofUse)) {
             if (damage.ofRecords()) {
                 LOG.error(
-                        "A file is damaged, and readers are not given what may be wrong partition={} offsets={}-{}"
+                        "A segment is corrupt; the affected records are not served partition={} offsets={}-{}"
                                 + " file={}",
                         home.topicPartition(),
                         damage.fromOffset(),
@@ -379,7 +379,7 @@ final class LogReader {
                         damage.what());
             } else {
                 LOG.warn(
-                        "A file beside the records is damaged, and is made again partition={} file={}",
+                        "An index or checkpoint file is corrupt and is rebuilt partition={} file={}",
                         home.topicPartition(),
                         damage.what());
             }

@@ -60,8 +60,8 @@ final class RetentionScan {
         if (segment.baseOffset() != warnedOf) {
             warnedOf = segment.baseOffset();
             LOG.warn(
-                    "Records from the future keep a segment, and all behind it, longer than retention.ms:"
-                            + " delete them with DeleteRecords, or lower message.timestamp.after.max.ms"
+                    "Records with future timestamps keep a segment, and all later ones, longer than"
+                            + " retention.ms: delete them with DeleteRecords, or lower message.timestamp.after.max.ms"
                             + " partition={} file={} newestMs={} nowMs={}",
                     partition,
                     segment.path(),

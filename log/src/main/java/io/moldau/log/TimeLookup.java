@@ -238,7 +238,7 @@ final class TimeLookup {
     /// At debug level, since any client can repeat a look-up.
     private static void passOver(LogSegment segment, BatchHeader header, MalformedMessageException cause) {
         LOG.debug(
-                "A look-up by time passes over an unreadable batch file={} offset={} reason={}",
+                "A lookup by timestamp skips an unreadable batch file={} offset={} reason={}",
                 segment.path(),
                 header.baseOffset(),
                 cause.getMessage());

@@ -70,7 +70,7 @@ class LogFlushTest {
         storage.failForces(0);
         assertThatThrownBy(() -> force(second))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("earlier force failed");
+                .hasMessageContaining("earlier fsync failed");
         assertThat(flush.flushedUpTo()).isZero();
     }
 

@@ -238,7 +238,7 @@ public final class MetadataQuorumNode implements AutoCloseable {
         if (!config.voters().isEmpty() && self == null) {
             throw new IOException("node " + config.nodeId() + " is not among the voters "
                     + config.voters().stream().map(Voter::nodeId).toList()
-                    + ": add it to controller.quorum.voters or take the controller role from it");
+                    + ": add it to controller.quorum.voters or remove its controller role");
         }
         if (self == null) {
             self = new Voter(

@@ -65,11 +65,11 @@ public final class BatchValidator {
             return new Rejection(
                     Errors.CORRUPT_MESSAGE,
                     "A batch for " + partition + " has checksum " + batch.crc() + ", its bytes have "
-                            + batch.computeCrc() + ": it was damaged on the way");
+                            + batch.computeCrc() + ": it was corrupted in transit");
         }
         if (batch.recordCount() <= 0 || batch.lastOffsetDelta() != batch.recordCount() - 1) {
             return invalid("A batch for " + partition + " says it has " + batch.recordCount()
-                    + " records with offsets up to " + batch.lastOffsetDelta() + " behind its first");
+                    + " records with offsets up to " + batch.lastOffsetDelta() + " after its first");
         }
         if (origin.isClient()) {
             if (batch.baseOffset() != 0) {

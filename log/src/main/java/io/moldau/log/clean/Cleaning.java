@@ -261,7 +261,10 @@ public final class Cleaning {
             cleaned.discardCleaned();
         } catch (IOException e) {
             // The next start deletes it, if the directory is there at all.
-            LOG.info("Files of an unfinished compaction stay for now file={} reason={}", cleaned.path(), e.toString());
+            LOG.info(
+                    "Could not delete the files of an unfinished compaction file={} reason={}",
+                    cleaned.path(),
+                    e.toString());
         }
     }
 
@@ -339,8 +342,8 @@ public final class Cleaning {
         if (!unreadableReported) {
             unreadableReported = true;
             LOG.warn(
-                    "Compaction keeps a batch that it cannot read, and all tombstones behind it, until the batch is"
-                            + " deleted partition={} offsets={}-{} reason={}",
+                    "Compaction keeps a batch that it cannot read, and all later tombstones, until the batch"
+                            + " is deleted partition={} offsets={}-{} reason={}",
                     log.topicPartition(),
                     batch.baseOffset(),
                     batch.lastOffset(),
@@ -367,11 +370,11 @@ public final class Cleaning {
         try {
             int end = workspace.scan.scan(segment, from, size, true, walk);
             if (end < size && !walk.stopped) {
-                throw new CorruptLogException("The batch at byte " + end + " of '" + segment.path() + "' is damaged");
+                throw new CorruptLogException("The batch at byte " + end + " of '" + segment.path() + "' is corrupt");
             }
             takeBreath();
         } catch (MalformedMessageException e) {
-            throw new CorruptLogException("A batch of '" + segment.path() + "' is damaged: " + e.getMessage());
+            throw new CorruptLogException("A batch of '" + segment.path() + "' is corrupt: " + e.getMessage());
         }
     }
 

@@ -251,7 +251,10 @@ public final class LogCleaner {
                 };
             } catch (IOException e) {
                 if (log.hasChangedSince(view)) {
-                    LOG.debug("Compaction given up, the log was cut or deleted partition={}", log.topicPartition(), e);
+                    LOG.debug(
+                            "Compaction aborted because the log was truncated or deleted partition={}",
+                            log.topicPartition(),
+                            e);
                     return upTo;
                 }
                 throw e;
@@ -261,7 +264,7 @@ public final class LogCleaner {
 
     private synchronized void succeeded(PartitionLog log, Cleaning.Result.Done done, long nanos) {
         if (failures.remove(log.topicPartition()) != null) {
-            LOG.info("Compaction works again partition={}", log.topicPartition());
+            LOG.info("Compaction has resumed partition={}", log.topicPartition());
             tellUncleanable();
         }
         var stats = done.stats();
@@ -290,15 +293,15 @@ public final class LogCleaner {
                         log.isInDoubt() ? 0 : log.view().sizeInBytes(),
                         String.valueOf(cause.getMessage())));
         LOG.error(
-                "A log cannot be compacted and grows until it can; it is tried again partition={} failures={} inMs={}"
-                        + " cause={}",
+                "Compaction failed and will be retried; the log grows meanwhile partition={} failures={}"
+                        + " inMs={} cause={}",
                 log.topicPartition(),
                 count,
                 pause,
                 cause.toString());
         if (!(cause instanceof IOException || cause instanceof ApiException)) {
             // No file says where to look.
-            LOG.error("It is a fault of the program partition={}", log.topicPartition(), cause);
+            LOG.error("Compaction failed with an internal error partition={}", log.topicPartition(), cause);
         }
         metrics.cleaningFailed(log.topicPartition());
         tellUncleanable();

@@ -127,8 +127,8 @@ final class LogDirJournal {
         boolean lacking = hasCheckpoint ? newer.isEmpty() && !clean : newer.firstKey() != 0;
         if (damaged || lacking) {
             LOG.error(
-                    "The checkpoint or the journal of a log directory is missing or damaged; what it would say is taken"
-                            + " from the partitions' files file={}",
+                    "The checkpoint or the journal of a log directory is missing or corrupt; recovering from"
+                            + " the partitions' files file={}",
                     logDir.resolve(CHECKPOINT));
             replay.forgetUnseen();
         }
@@ -604,8 +604,8 @@ final class LogDirJournal {
             if (!sound || !begun || foreign) {
                 LOG.warn(
                         foreign
-                                ? "Ignoring what belongs to another log directory file={}"
-                                : "Notes of a log directory end early or are damaged file={}",
+                                ? "Ignoring a file that belongs to another log directory file={}"
+                                : "The journal of a log directory is truncated or corrupt file={}",
                         file);
             }
             boolean whole = sound && begun && !foreign;

@@ -82,7 +82,10 @@ public final class LogDirMoves {
                 orphans.add(path);
             } else if (log == null) {
                 var kept = path.resolveSibling(LogDirectory.strayName(partition, Uuid.random(random)));
-                LOG.warn("A copy of a partition that is gone is set aside partition={} as={}", partition, kept);
+                LOG.warn(
+                        "Setting aside the copy of a partition that no longer exists partition={} as={}",
+                        partition,
+                        kept);
                 storage.rename(path, kept);
             } else if (log.logDir().equals(directory.path())
                     || isOfAnotherTopic(path, log)
@@ -229,6 +232,6 @@ public final class LogDirMoves {
 
     static ApiException notHere(Path path) {
         return new ApiException(
-                Errors.LOG_DIR_NOT_FOUND, "Log directory '" + path + "' is none of this node's: see log.dirs");
+                Errors.LOG_DIR_NOT_FOUND, "Log directory '" + path + "' is not in this node's log.dirs");
     }
 }

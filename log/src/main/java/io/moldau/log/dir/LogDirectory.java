@@ -371,7 +371,7 @@ final class LogDirectory implements LogJournal {
 
     @Override
     public StorageException failed(PartitionLog log, IOException cause) {
-        return fail("The disk failed partition " + log.topicPartition(), cause);
+        return fail("Disk error on partition " + log.topicPartition(), cause);
     }
 
     StorageException fail(String what, IOException cause) {
@@ -487,7 +487,7 @@ final class LogDirectory implements LogJournal {
             try {
                 closeCleanly(logs, brokerEpoch, inDoubt);
             } catch (IOException e) {
-                fail("Stopping cleanly failed", e);
+                fail("The clean shutdown failed", e);
             } catch (StorageException e) {
                 LOG.error("Log directory could not be closed cleanly path={}", path, e);
             }
@@ -517,7 +517,7 @@ final class LogDirectory implements LogJournal {
         var remembered = new LinkedHashMap<TopicPartition, LogSummary>();
         for (var log : logs) {
             if (inDoubt.test(log.topicPartition())) {
-                LOG.warn("Stopping before a log could be checked partition={}", log.topicPartition());
+                LOG.warn("Shutting down before a log was recovered partition={}", log.topicPartition());
                 allSound = false;
                 log.abandon();
                 continue;
@@ -533,7 +533,8 @@ final class LogDirectory implements LogJournal {
                     remembered.put(log.topicPartition(), summary);
                 }
             } catch (ApiException e) {
-                LOG.error("A log is damaged, so the stop is not a clean one partition={}", log.topicPartition(), e);
+                LOG.error(
+                        "A log is corrupt, so the shutdown is not marked clean partition={}", log.topicPartition(), e);
                 allSound = false;
             }
         }

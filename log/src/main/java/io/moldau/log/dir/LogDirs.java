@@ -214,7 +214,7 @@ public final class LogDirs implements AutoCloseable {
                 try {
                     moves.resume(directory, logs::get, allOnline);
                 } catch (IOException e) {
-                    directory.fail("Looking at unfinished moves failed", e);
+                    directory.fail("Listing unfinished moves failed", e);
                 }
             }
         }
@@ -265,7 +265,7 @@ public final class LogDirs implements AutoCloseable {
         try {
             setFilesAside(second);
         } catch (StorageException | ApiException e) {
-            LOG.error("The second log of a partition stays partition={}", second.topicPartition(), e);
+            LOG.error("Could not set aside the second log of a partition partition={}", second.topicPartition(), e);
         }
     }
 
@@ -290,7 +290,10 @@ public final class LogDirs implements AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            LOG.error("Which of two directories has a partition is not known partition={}", log.topicPartition(), e);
+            LOG.error(
+                    "Cannot determine which of two log directories has a partition partition={}",
+                    log.topicPartition(),
+                    e);
             return false;
         }
     }
@@ -648,7 +651,7 @@ public final class LogDirs implements AutoCloseable {
             try {
                 log.deleteOldSegments(nowMs);
             } catch (ApiException e) {
-                LOG.warn("Retention passes over a log partition={} reason={}", log.topicPartition(), e.getMessage());
+                LOG.warn("Retention skips a log partition={} reason={}", log.topicPartition(), e.getMessage());
             }
             heldByFuture += log.heldRetention() == null ? 0 : 1;
             doomedBytes += log.doomedBytes();
@@ -664,7 +667,7 @@ public final class LogDirs implements AutoCloseable {
                 } catch (ApiException e) {
                     // A full disk, which may have room for this the next time.
                     directory.rolled(log);
-                    LOG.debug("Flushing has to wait partition={} reason={}", log.topicPartition(), e.getMessage());
+                    LOG.debug("Flushing is postponed partition={} reason={}", log.topicPartition(), e.getMessage());
                     break;
                 }
             }
@@ -685,7 +688,7 @@ public final class LogDirs implements AutoCloseable {
                 step.accept(directory);
             } catch (ApiException e) {
                 // A full disk: tried again the next time, and nothing of the others.
-                LOG.debug("Upkeep has to wait path={} reason={}", directory.path(), e.getMessage());
+                LOG.debug("Log maintenance is postponed path={} reason={}", directory.path(), e.getMessage());
             }
         }
     }

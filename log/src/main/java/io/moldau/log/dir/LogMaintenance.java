@@ -105,10 +105,13 @@ public final class LogMaintenance {
         try {
             task.run();
         } catch (StorageException e) {
-            LOG.warn("Upkeep stopped at a failing log directory path={} cause={}", e.directory(), e.getMessage());
+            LOG.warn(
+                    "Log maintenance stopped at a failing log directory path={} cause={}",
+                    e.directory(),
+                    e.getMessage());
         } catch (ApiException e) {
             // A full disk. What was not done is still to be done, and the next round tries it again.
-            LOG.debug("Upkeep has to wait reason={}", e.getMessage());
+            LOG.debug("Log maintenance is postponed reason={}", e.getMessage());
         }
     }
 }

@@ -84,7 +84,7 @@ public final class LogRecovery {
     synchronized void start() {
         metrics.recovering(logs, 0);
         if (logs > 0) {
-            LOG.info("Checking the logs that a crash left in doubt logs={}", logs);
+            LOG.info("Recovering logs that Moldau did not close cleanly logs={}", logs);
         }
         inDoubt.forEach((directory, some) -> {
             if (!some.isEmpty()) {

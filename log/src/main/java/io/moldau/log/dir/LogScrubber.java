@@ -103,8 +103,7 @@ public final class LogScrubber {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     LOG.info(
-                            "A damaged segment was written anew, with records of another replica partition={}"
-                                    + " offsets={}-{} file={}",
+                            "Repaired a corrupt segment from another replica partition={} offsets={}-{} file={}",
                             log.topicPartition(),
                             damage.fromOffset(),
                             damage.toOffset(),
@@ -113,7 +112,7 @@ public final class LogScrubber {
                 }
                 case NOT_TO_BE_HAD -> {
                     log.hopeless(damage, true);
-                    later(log, "no other replica in sync could give them");
+                    later(log, "no other in-sync replica could supply them");
                 }
                 case LATER -> later(log, "the log changed meanwhile");
             }
@@ -132,7 +131,7 @@ public final class LogScrubber {
         long pause = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(failures - 1, 10));
         retries.put(log.topicPartition(), new Retry(failures, time.milliseconds() + pause));
         LOG.warn(
-                "Damaged records are not mended yet partition={} reason=\"{}\" retryInMs={}",
+                "Corrupt records are not repaired yet partition={} reason=\"{}\" retryInMs={}",
                 log.topicPartition(),
                 reason,
                 pause);
@@ -155,7 +154,7 @@ public final class LogScrubber {
                 metrics.scrubbed(bytes, time.milliseconds());
             }
         } catch (StorageException e) {
-            LOG.warn("A check of files stopped at a failing log directory path={}", e.directory());
+            LOG.warn("The scrub stopped at a failing log directory path={}", e.directory());
         } catch (ApiException | IOException e) {
             LOG.warn("A log cannot be checked partition={} cause={}", log.topicPartition(), e.toString());
         }

@@ -58,7 +58,7 @@ final class OffsetCheckpoint {
             }
             return offsets;
         } catch (NumberFormatException e) {
-            LOG.warn("Ignoring damaged checkpoint file={} reason={}", file, e.getMessage());
+            LOG.warn("Ignoring corrupt checkpoint file={} reason={}", file, e.getMessage());
             return Map.of();
         }
     }

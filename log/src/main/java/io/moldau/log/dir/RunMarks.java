@@ -98,7 +98,7 @@ public final class RunMarks {
         try {
             storage.delete(directory.resolve(WITNESS));
         } catch (IOException e) {
-            LOG.debug("The witness of a failed log directory stays path={}", directory, e);
+            LOG.debug("Could not delete the run witness of a failed log directory path={}", directory, e);
         }
     }
 

@@ -155,8 +155,8 @@ public final class LogLoader {
                 throw new CorruptLogException("The log-start-offset-checkpoint of '" + directory.getParent()
                         + "' says that '" + directory + "' begins at offset " + logStartOffset
                         + ", but its records end at offset " + endOffset
-                        + ": one of them is damaged. Remove the partition's line from the checkpoint if the records are"
-                        + " right, else restore the records from a backup. " + CorruptLogException.KEEP_FILES);
+                        + ": one of them is corrupt. Remove the partition's line from the checkpoint if the records"
+                        + " are right, else restore the records from a backup. " + CorruptLogException.KEEP_FILES);
             }
             // DeleteRecords reached further than what survived; the records that are left are gone by its word.
             endOffset = logStartOffset;
@@ -187,7 +187,7 @@ public final class LogLoader {
         if (Math.max(endOffset, known.logStartOffset()) < known.durableUpTo()) {
             throw new CorruptLogException("The log in '" + directory + "' ends at offset " + endOffset + ", at byte "
                     + position + " of '" + segment.path() + "', but records up to offset " + known.durableUpTo()
-                    + " were there: that file or the one behind it is damaged or missing. " + REMEDY);
+                    + " were there: that file or the next one is corrupt or missing. " + REMEDY);
         }
     }
 
@@ -218,7 +218,7 @@ public final class LogLoader {
             if (size < known.sizeInBytes()) {
                 throw new CorruptLogException("The segment files in '" + directory + "' have " + size
                         + " bytes together, but they had " + known.sizeInBytes() + ": one of them, probably '"
-                        + segments.getLast().path() + "', is damaged or belongs to another partition. " + REMEDY);
+                        + segments.getLast().path() + "', is corrupt or belongs to another partition. " + REMEDY);
             }
         }
         refuseOtherSegments();
@@ -237,7 +237,7 @@ public final class LogLoader {
                     && segment.endOffsetIfWhole(scratch) != next.baseOffset()) {
                 throw new CorruptLogException("'" + segment.path() + "' does not end with offset "
                         + (next.baseOffset() - 1) + ", where '" + next.path()
-                        + "' goes on: it is damaged, or a file between them is missing. " + REMEDY);
+                        + "' continues: it is corrupt, or a file between them is missing. " + REMEDY);
             }
         }
     }
@@ -268,13 +268,13 @@ public final class LogLoader {
                                         LogDigest.from(segments, digest.logStartOffset()), digest.activeBaseOffset())) {
             throw new CorruptLogException("The segment files in '" + directory + "' are not those that were there when"
                     + " the log ended at offset " + known.soundUpTo()
-                    + ": one of them is missing, damaged or belongs to another partition. " + REMEDY);
+                    + ": one of them is missing, corrupt or belongs to another partition. " + REMEDY);
         }
         if (digest.lastBatchPosition() >= 0
                 && active.get().crcAt(digest.lastBatchPosition(), scratch) != digest.lastBatchCrc()) {
             throw new CorruptLogException("'" + active.get().path() + "' does not have the batch at byte "
                     + digest.lastBatchPosition() + " that ended the log at offset " + known.soundUpTo()
-                    + ": it is damaged, or belongs to another partition. " + REMEDY);
+                    + ": it is corrupt, or belongs to another partition. " + REMEDY);
         }
     }
 
@@ -352,8 +352,9 @@ public final class LogLoader {
                 return true;
             });
             if (sound < size) {
-                throw new CorruptLogException("'" + swapped + "', the result of a compaction that was not finished, is"
-                        + " damaged at byte " + sound + ". " + REMEDY);
+                throw new CorruptLogException(
+                        "'" + swapped + "', the result of a compaction that was not finished, is corrupt at byte "
+                                + sound + ". " + REMEDY);
             }
             end = last[0] + 1;
         }
@@ -383,7 +384,7 @@ public final class LogLoader {
         }
         var parsed = LeaderEpochCheckpoint.parse(storage.readAll(path));
         if (parsed.isEmpty()) {
-            LOG.warn("Damaged epoch checkpoint, building it again file={}", path);
+            LOG.warn("Corrupt epoch checkpoint, rebuilding it file={}", path);
         }
         return parsed;
     }
@@ -404,8 +405,9 @@ public final class LogLoader {
         if (known.gapsAreLosses() && end > known.soundUpTo() && position == last.sizeInBytes()) {
             throw new CorruptLogException("'" + last.path() + "' ends with offset " + (end - 1)
                     + ", but the log ended at "
-                    + known.soundUpTo() + " and was not written since: the offset of its last batch is damaged, or the"
-                    + " file belongs to another partition. " + REMEDY);
+                    + known.soundUpTo()
+                    + " and was not written since: the offset of its last batch is corrupt, or the file belongs"
+                    + " to another partition. " + REMEDY);
         }
         return position == last.sizeInBytes() ? end : -1;
     }
@@ -476,7 +478,7 @@ public final class LogLoader {
             refuseIfShort(walk.nextOffset, segment, soundEnd);
             bytesCut += size - soundEnd;
             LOG.warn(
-                    "Cutting the log behind its last sound batch file={} position={} bytes={} offset={}",
+                    "Truncating the log after its last valid batch file={} position={} bytes={} offset={}",
                     segment.path(),
                     soundEnd,
                     size - soundEnd,
@@ -574,7 +576,7 @@ public final class LogLoader {
     private void dropSegmentsBehind(int index) throws IOException {
         while (segments.size() > index + 1) {
             var dropped = segments.removeLast();
-            LOG.warn("Removing a segment behind a damaged one file={}", dropped.path());
+            LOG.warn("Removing a segment that follows a corrupt one file={}", dropped.path());
             bytesCut += dropped.sizeInBytes();
             dropped.deleteFiles();
             namesChanged = true;
@@ -606,7 +608,7 @@ public final class LogLoader {
         boolean right = cannotTell && epochsFitBatches(inFile);
         if (!right) {
             LOG.warn(
-                    "The epoch checkpoint contradicts the log, building it again file={}",
+                    "The epoch checkpoint contradicts the log, rebuilding it file={}",
                     directory.resolve(LeaderEpochCheckpoint.FILE_NAME));
         }
         return right;
@@ -671,7 +673,7 @@ public final class LogLoader {
         for (var segment : segments) {
             if (!segment.transactionIndexIsSound(Long.MAX_VALUE)) {
                 LOG.warn(
-                        "Damaged transaction index, building it again file={}",
+                        "Corrupt transaction index, rebuilding it file={}",
                         segment.transactionIndex().path());
                 return false;
             }
@@ -682,7 +684,7 @@ public final class LogLoader {
         }
         long sum = LogDigest.aborted(LogDigest.from(segments, digest.logStartOffset()), known.soundUpTo());
         if (sum != digest.aborted()) {
-            LOG.warn("The transaction indexes have changed, building them again directory={}", directory);
+            LOG.warn("The transaction indexes have changed, rebuilding them directory={}", directory);
         }
         return sum == digest.aborted();
     }

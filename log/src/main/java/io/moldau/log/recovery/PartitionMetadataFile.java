@@ -63,17 +63,17 @@ public final class PartitionMetadataFile {
         var id = missing ? null : parse(storage.readAll(path));
         boolean known = !topicId.equals(Uuid.ZERO);
         if (id == null && !known && !missing && !mayBeTorn) {
-            throw new CorruptLogException("'" + path + "' cannot be read, so nobody knows whose records these are."
-                    + " Write 'version: 0' and 'topic_id: ' with the topic's id into it, a line each. "
-                    + CorruptLogException.KEEP_FILES);
+            throw new CorruptLogException("'" + path
+                    + "' cannot be read, so the topic of these records is unknown. Write 'version: 0' and"
+                    + " 'topic_id: ' with the topic's id into it, a line each. " + CorruptLogException.KEEP_FILES);
         }
         if (id == null && known && storage.isDirectory(directory)) {
-            LOG.warn("Writing a missing or damaged file again file={} topicId={}", path, topicId);
+            LOG.warn("Rewriting a missing or corrupt file file={} topicId={}", path, topicId);
             storage.replace(path, content(topicId), true);
         } else if (id != null && known && !id.equals(topicId) && !id.equals(Uuid.ZERO)) {
             throw new CorruptLogException("'" + path + "' names topic id " + id + ", but this was the directory of "
-                    + topicId + ": the file is damaged, or the directory is that of another topic. Put back what"
-                    + " belongs here. " + CorruptLogException.KEEP_FILES);
+                    + topicId + ": the file is corrupt, or the directory is that of another topic. Restore the original"
+                    + " files. " + CorruptLogException.KEEP_FILES);
         }
     }
 }

@@ -86,7 +86,7 @@ public final class ProducerRecovery {
             if (parsed.isPresent() && isOwn(content, offset)) {
                 return new Replay(parsed.get(), offset, rebuiltFrom, nowMs);
             }
-            LOG.warn("Removing a producer snapshot that is damaged or not that of this log file={}", path);
+            LOG.warn("Removing a producer snapshot that is corrupt or not that of this log file={}", path);
             delete(offset);
         }
         return new Replay(new ProducerStates(), logStartOffset, rebuiltFrom, nowMs);
@@ -192,8 +192,8 @@ public final class ProducerRecovery {
         }
         if (other != null && snapshots.size() > 1) {
             throw new CorruptLogException(
-                    "'" + other + "' is that of another partition, like each other snapshot beside"
-                            + " it: the directory is that of another partition. Put back what belongs here");
+                    "'" + other + "' is that of another partition, like each other snapshot beside it: the directory is"
+                            + " that of another partition. Restore the original files");
         }
     }
 

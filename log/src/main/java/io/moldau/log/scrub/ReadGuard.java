@@ -139,12 +139,12 @@ public final class ReadGuard {
 
     /// What a reader is told who asks for records that are damaged.
     public static ApiException refusal(Damage damage) {
-        String records = "Records " + damage.fromOffset() + " to " + (damage.toOffset() - 1) + " are damaged here, "
+        String records = "Records " + damage.fromOffset() + " to " + (damage.toOffset() - 1) + " are corrupt here, "
                 + damage.what();
         return damage.hopeless()
                 ? new ApiException(
                         Errors.CORRUPT_MESSAGE,
-                        records + ". No other replica in sync has them: go on from offset " + damage.toOffset()
+                        records + ". No other in-sync replica has them: continue from offset " + damage.toOffset()
                                 + ", or restore the file")
                 // A client comes back for this by itself.
                 : new ApiException(Errors.KAFKA_STORAGE_ERROR, records + ". They are fetched from another replica");

@@ -105,7 +105,7 @@ public final class SegmentCheck {
                 // One of the two has another offset than it was written with. If all fits without the gap before this
                 // one it is this; else it cannot be told.
                 suspects = behind.baseOffset == expectedOffset + current.lastOffsetDelta + 1 ? 1 : 2;
-                wrong = "offset " + current.baseOffset + " does not fit between those before and behind it";
+                wrong = "offset " + current.baseOffset + " does not fit between the previous and the next batch";
             } else if (current.baseOffset > expectedOffset && !isAsIndexed()) {
                 wrong = "offset " + current.baseOffset + ", and the offset index has another one for it";
             } else if (epochIsDamaged()) {
@@ -165,7 +165,7 @@ public final class SegmentCheck {
 
     private @Nullable String reason() throws IOException {
         if (!current.plausible) {
-            return "no whole batch begins there";
+            return "no complete batch begins there";
         }
         if (checksum(current) != current.crc) {
             return "wrong checksum";

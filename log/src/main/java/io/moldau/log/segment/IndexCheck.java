@@ -81,7 +81,7 @@ public final class IndexCheck {
     public @Nullable String result(boolean whole) throws IOException {
         if (wrong == null && whole && (offset != null || time != null)) {
             wrong = "'" + segment.indexPath(offset != null ? SegmentFiles.OFFSET_INDEX : SegmentFiles.TIME_INDEX)
-                    + "' speaks of records behind the end of its segment";
+                    + "' refers to records past the end of its segment";
         }
         return wrong != null ? wrong : segment.missingOrChangedFile();
     }

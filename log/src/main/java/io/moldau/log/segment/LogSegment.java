@@ -590,7 +590,7 @@ public final class LogSegment {
     @Nullable
     String missingOrChangedFile() throws IOException {
         if (!storage.exists(path()) || storage.size(path()) < size) {
-            return "'" + path() + "' is missing or was cut";
+            return "'" + path() + "' is missing or truncated";
         }
         return indexes.missingOrChangedFile();
     }

@@ -120,7 +120,10 @@ final class SegmentIndexer {
                 throw e;
             }
             saveBackoff = SAVE_AT_ENTRIES;
-            LOG.debug("Index entries stay in memory for now file={} reason={}", segment.path(), e.toString());
+            LOG.debug(
+                    "Could not write index entries; they stay in memory file={} reason={}",
+                    segment.path(),
+                    e.toString());
         }
     }
 

@@ -142,7 +142,7 @@ public final class SegmentIndexes implements Closeable {
     String missingOrChangedFile() throws IOException {
         for (var index : List.of(offsets, times)) {
             if (!index.isThere()) {
-                return "'" + index.path() + "' is missing or was cut";
+                return "'" + index.path() + "' is missing or truncated";
             }
         }
         return transactions.isUnchanged() ? null : "'" + transactions.path() + "' has changed";

@@ -376,7 +376,7 @@ final class SparseIndex {
                     file().read(bytes, (long) first * entryBytes);
                 }
             } catch (NoSuchFileException e) {
-                LOG.debug("An index is gone file={}", path);
+                LOG.debug("An index file is missing file={}", path);
             }
             return bytes;
         }
@@ -605,7 +605,7 @@ final class SparseIndex {
         try {
             use(access, use);
         } catch (NoSuchFileException e) {
-            LOG.debug("An index is gone file={}", path);
+            LOG.debug("An index file is missing file={}", path);
         }
     }
 

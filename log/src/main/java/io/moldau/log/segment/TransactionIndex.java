@@ -279,7 +279,7 @@ public final class TransactionIndex {
         short version = bytes.getShort(bytes.position());
         var entry = decode(bytes);
         if (version != 0 || entry.firstOffset() > entry.lastOffset() || previousMarker >= entry.lastOffset()) {
-            throw new CorruptLogException("'" + path + "' is damaged at entry " + index);
+            throw new CorruptLogException("'" + path + "' is corrupt at entry " + index);
         }
         return entry;
     }

@@ -124,9 +124,9 @@ public final class DirectorySpace {
 
     private String overBudget(String topic, State now) {
         return "Topic '" + topic + "' is over its moldau.storage.budget.bytes while log directory '" + path
-                + "' is short of space (" + mib(now.usableBytes())
-                + " free). Delete records, lower its retention, raise the budget, or make room on the disk; writes "
-                + "return by themselves.";
+                + "' is low on disk space (" + mib(now.usableBytes())
+                + " free). Delete records, lower its retention, raise the budget, or free disk space;"
+                + " writes resume automatically.";
     }
 
     /// What is wrong for those who use the node, and what to do about it; null if nothing is.
@@ -140,25 +140,25 @@ public final class DirectorySpace {
             case SHORT ->
                 now.overBudget().isEmpty()
                         ? null
-                        : "Log directory '" + path + "' is short of space (" + mib(now.usableBytes())
-                                + " free): topics over their moldau.storage.budget.bytes take no records of clients.";
+                        : "Log directory '" + path + "' is low on disk space (" + mib(now.usableBytes())
+                                + " free): topics over their moldau.storage.budget.bytes reject produce requests.";
             case FULL -> full(now);
         };
     }
 
     private String metadataFull(State now) {
         return "The disk of the metadata log in '" + path + "' is full (" + mib(now.usableBytes())
-                + " free): this controller ends when its log cannot grow any more. Make room there.";
+                + " free): this controller exits when its log cannot grow. Free disk space there.";
     }
 
     private String full(State now) {
         return "Log directory '" + path + "' is full (" + mib(now.usableBytes())
-                + " free): it takes no records of clients. Delete records, lower the retention of its topics, or make"
-                + " room on the disk; writes return by themselves.";
+                + " free): it rejects produce requests. Delete records, lower the retention of its topics,"
+                + " or free disk space; writes resume automatically.";
     }
 
     private static String mib(long bytes) {
-        return bytes < 0 ? "nobody knows how much" : (bytes >> 20) + " MiB";
+        return bytes < 0 ? "an unknown amount" : (bytes >> 20) + " MiB";
     }
 
     // ---- when the disk says that it is full
@@ -195,7 +195,7 @@ public final class DirectorySpace {
             timesFull++;
             if (state.level() != SpaceLevel.FULL) {
                 LOG.warn(
-                        "The disk is full, records of clients are refused until there is space path={} cause=\"{}\"",
+                        "The disk is full; produce requests are rejected until space is freed path={} cause=\"{}\"",
                         path,
                         cause.getMessage());
             }
@@ -211,7 +211,7 @@ public final class DirectorySpace {
         try {
             reserve.giveUpMost();
         } catch (IOException e) {
-            LOG.warn("The reserved space could not be given up path={}", path, e);
+            LOG.warn("Could not release the reserved disk space path={}", path, e);
         }
     }
 
@@ -219,7 +219,7 @@ public final class DirectorySpace {
         try {
             reserve.giveUp();
         } catch (IOException e) {
-            LOG.warn("The reserved space could not be given up path={}", path, e);
+            LOG.warn("Could not release the reserved disk space path={}", path, e);
         }
     }
 
@@ -235,7 +235,7 @@ public final class DirectorySpace {
             return decide(settings.marks(total), usable, total, nowMs);
         } catch (IOException e) {
             // Whoever writes there will be told; this is not the place to judge a disk.
-            LOG.debug("Looking at the free space failed path={}", path, e);
+            LOG.debug("Could not read the free disk space path={}", path, e);
             return state;
         }
     }
@@ -285,7 +285,7 @@ public final class DirectorySpace {
     private void tell(SpaceLevel before, SpaceLevel now, long usable, long total) {
         if (!holdsRecords && now != SpaceLevel.AMPLE) {
             LOG.warn(
-                    "Space for the metadata log is short, make room before it cannot grow any more path={} usable={}"
+                    "Disk space for the metadata log is low; free some before it runs out path={} usable={}"
                             + " total={}",
                     path,
                     usable,
@@ -293,17 +293,19 @@ public final class DirectorySpace {
             return;
         }
         switch (now) {
-            case AMPLE -> LOG.info("There is enough space again path={} usable={} total={}", path, usable, total);
+            case AMPLE -> LOG.info("There is enough disk space again path={} usable={} total={}", path, usable, total);
             case SHORT ->
                 LOG.warn(
-                        "Space is short, topics over their budget are refused path={} usable={} total={} before={}",
+                        "Disk space is low; topics over their budget reject produce requests path={} usable={}"
+                                + " total={} before={}",
                         path,
                         usable,
                         total,
                         before);
             case FULL ->
                 LOG.warn(
-                        "Space runs out, records of clients are refused until there is some path={} usable={} total={}",
+                        "Disk space is nearly exhausted; produce requests are rejected until space is freed"
+                                + " path={} usable={} total={}",
                         path,
                         usable,
                         total);

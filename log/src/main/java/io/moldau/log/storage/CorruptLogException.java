@@ -8,8 +8,9 @@ import java.io.IOException;
 public final class CorruptLogException extends IOException {
 
     /// The log module cannot know whether another replica exists, so no message may advise deleting a log.
-    public static final String KEEP_FILES = "Do not delete the partition's directory, which may be the only copy: if"
-            + " another replica is in sync, the broker copies the records from there by itself";
+    public static final String KEEP_FILES =
+            "Do not delete the partition's directory, which may be the only copy: if another replica"
+                    + " is in sync, the broker copies the records from there automatically";
 
     /// What to do about a missing or corrupt file.
     public static final String REMEDY = "Restore the file from a backup and restart the broker. " + KEEP_FILES;

@@ -100,7 +100,7 @@ class FullDiskTest {
         assertThat(space.trouble()).isNull();
         storage.capacity(1_000);
         assertThat(space.look(MARKS, 1).level()).isEqualTo(SpaceLevel.FULL);
-        assertThat(space.trouble()).contains("/data", "metadata log", "Make room");
+        assertThat(space.trouble()).contains("/data", "metadata log", "Free disk space");
     }
 
     /// Somebody else takes what was given up while the node ran, and it is killed.

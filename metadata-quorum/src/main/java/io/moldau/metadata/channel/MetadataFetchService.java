@@ -101,7 +101,7 @@ public final class MetadataFetchService implements AutoCloseable {
     }
 
     private static ApiException stopping() {
-        return new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is stopping; ask another.");
+        return new ApiException(Errors.BROKER_NOT_AVAILABLE, "This controller is shutting down; retry with another.");
     }
 
     /// On the thread that applies entries: many entries cause one wake-up.
@@ -247,7 +247,8 @@ public final class MetadataFetchService implements AutoCloseable {
         if (latest == null || latest.index() < from) {
             return error(
                     Errors.SNAPSHOT_NOT_FOUND,
-                    "Entry " + from + " is not in the log any more and no snapshot covers it; ask another controller");
+                    "Entry " + from
+                            + " is not in the log any more and no snapshot covers it; retry with another controller");
         }
         return response.setNextIndex(from)
                 .setSnapshot(SnapshotId.newBuilder()

@@ -307,7 +307,7 @@ public final class MetadataFetcher implements AutoCloseable {
                 out.close();
                 retry(
                         channel,
-                        "the snapshot stopped coming: "
+                        "the snapshot transfer was interrupted: "
                                 + (response == null ? String.valueOf(failure) : response.getErrorMessage()));
                 return;
             }

@@ -327,8 +327,8 @@ final class OperationQueue {
     /// Runs one operation on the state so far. Returns the size of its records.
     private <T> int run(Pending<T> pending, MetadataDelta delta, List<MetadataRecord> records) {
         if (time.nanoseconds() - pending.deadlineNanos >= 0) {
-            pending.error = new ApiException(
-                    Errors.REQUEST_TIMED_OUT, "The controller did not get to the request within its time limit.");
+            pending.error =
+                    new ApiException(Errors.REQUEST_TIMED_OUT, "The request timed out in the controller's queue.");
             return 0;
         }
         MetadataImage before = delta.current();
@@ -465,15 +465,15 @@ final class OperationQueue {
                     .filter(pending -> now - pending.deadlineNanos >= 0)
                     .forEach(pending -> pending.future.completeExceptionally(new ApiException(
                             Errors.REQUEST_TIMED_OUT,
-                            "The quorum did not commit the change within its time limit; it may still take effect.")));
+                            "The quorum did not commit the change before the timeout; it may still take effect.")));
         }
         queue.removeIf(pending -> {
             if (now - pending.deadlineNanos < 0) {
                 return false;
             }
             queued.decrementAndGet();
-            pending.future.completeExceptionally(new ApiException(
-                    Errors.REQUEST_TIMED_OUT, "The controller did not get to the request within its time limit."));
+            pending.future.completeExceptionally(
+                    new ApiException(Errors.REQUEST_TIMED_OUT, "The request timed out in the controller's queue."));
             return true;
         });
     }

@@ -179,7 +179,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                     ? "API key " + message.apiKey()
                     : request.getClass().getSimpleName();
             return CompletableFuture.failedFuture(new ApiException(
-                    Errors.UNSUPPORTED_VERSION, "The controller does not answer requests of " + kind + "."));
+                    Errors.UNSUPPORTED_VERSION, "The controller does not serve requests of " + kind + "."));
         }
         return found.operation()
                 .prepare(request)
@@ -304,7 +304,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     private void tick() {
         long now = parts.time().nanoseconds();
         if (!leadsIn(queue.epoch())) {
-            deactivate("leadership went without notice");
+            deactivate("leadership was lost without notice");
             return;
         }
         parts.liveness().tick(now);

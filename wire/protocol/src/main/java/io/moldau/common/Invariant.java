@@ -26,6 +26,6 @@ public final class Invariant {
 
     /// For a place that cannot be reached: `throw Invariant.unreachable(...)`.
     public static InvariantViolation unreachable(String message) {
-        return new InvariantViolation("Reached what cannot be reached: " + message);
+        return new InvariantViolation("Unreachable code was reached: " + message);
     }
 }

@@ -117,7 +117,7 @@ public final class AlterClientQuotas {
 
     private static void checkEntity(Entity entity, int parts) {
         if (entity.names().isEmpty()) {
-            throw refusal("The quota is for nobody. Name a user, a client-id or an ip.");
+            throw refusal("The quota has no entity. Name a user, a client-id or an ip.");
         }
         if (parts != entity.names().size()) {
             throw refusal("Invalid client quota entity, one type is named twice: " + describe(entity));
@@ -131,7 +131,7 @@ public final class AlterClientQuotas {
             }
         });
         if (entity.names().containsKey(QuotaShare.IP) && entity.names().size() > 1) {
-            throw refusal("A quota for an ip cannot name a user or a client-id too. Set them apart.");
+            throw refusal("A quota for an ip cannot name a user or a client-id too. Set them separately.");
         }
     }
 

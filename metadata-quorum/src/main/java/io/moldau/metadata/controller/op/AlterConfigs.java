@@ -236,7 +236,7 @@ public final class AlterConfigs {
         if (!validator.isList(resource.type(), key)) {
             throw new ApiException(
                     Errors.INVALID_CONFIG,
-                    key + " is no list, so " + operation + " does not apply to it. Set the whole value.");
+                    key + " is not a list, so " + operation + " does not apply to it. Set the whole value.");
         }
         String value = current == null ? validator.defaultValue(resource.type(), key) : current;
         return value == null || value.isEmpty()

@@ -59,7 +59,7 @@ public final class DescribeClientQuotas {
             filter.put(type, predicate(component));
         }
         if (filter.containsKey(QuotaShare.IP) && filter.size() > 1) {
-            throw refusal("A filter for an ip cannot name a user or a client-id too. Ask for them apart.");
+            throw refusal("A filter for an ip cannot name a user or a client-id too. Use separate filters.");
         }
         return filter;
     }

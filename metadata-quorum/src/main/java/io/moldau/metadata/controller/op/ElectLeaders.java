@@ -117,7 +117,7 @@ public final class ElectLeaders {
                                                             partition.preferredReplica(),
                                                             partition.directory(partition.preferredReplica()))
                                             ? " is not up or not in sync."
-                                            : " has the partition on a full disk: make room there first."));
+                                            : " has the partition on a full disk: free disk space there first."));
         }
         record.ifPresent(records::add);
         return ApiError.NONE;

@@ -62,7 +62,7 @@ final class Placement {
     static PartitionRegistration newPartition(ClusterImage cluster, List<Integer> replicas, int partition) {
         List<Integer> isr = replicas.stream().filter(cluster::isActive).toList();
         if (isr.isEmpty()) {
-            throw invalid("Nobody could lead partition " + partition
+            throw invalid("No broker could lead partition " + partition
                     + ": all its brokers are fenced or stopping. Name one that is up.");
         }
         List<Uuid> directories =

@@ -117,15 +117,13 @@ public final class UpdateFeatures {
         }
         if (after < before && type == UPGRADE) {
             throw refused(
-                    update,
-                    "Level " + before
-                            + " is finalized; going back must be asked for as a safe or an unsafe downgrade.");
+                    update, "Level " + before + " is finalized; request a safe or an unsafe downgrade to lower it.");
         }
         if (after > before && type != UPGRADE) {
             throw refused(update, "Level " + before + " is finalized, so that would be an upgrade.");
         }
         if (feature.equals(FeaturesImage.METADATA_VERSION) && after < before) {
-            throw refused(update, "Older releases would not find their way in the metadata log of this one.");
+            throw refused(update, "Older releases could not read this release's metadata log.");
         }
         if (feature.equals(FeaturesImage.ELIGIBLE_LEADER_REPLICAS) && after < before && type == SAFE_DOWNGRADE) {
             checkNobodyWaits(image, update);
@@ -166,9 +164,10 @@ public final class UpdateFeatures {
                 if (partition.isr().isEmpty()) {
                     throw refused(
                             update,
-                            "Partition " + topic.name() + "-" + id + " has nobody in sync and waits for one of its"
-                                    + " eligible leaders " + partition.elr()
-                                    + ". Bring these brokers back first, or ask for an unsafe downgrade.");
+                            "Partition " + topic.name() + "-" + id
+                                    + " has no in-sync replica and waits for one of its eligible leaders "
+                                    + partition.elr()
+                                    + ". Bring these brokers back first, or request an unsafe downgrade.");
                 }
             });
         }

@@ -93,7 +93,7 @@ public final class ImageReader {
         if (kind != expectedKind || length < 0 || length > SnapshotFormat.MAX_FRAME_BYTES) {
             throw new CorruptSnapshotException(
                     "a frame of kind " + kind + " and " + length + " bytes where one of kind " + expectedKind
-                            + " and at most " + SnapshotFormat.MAX_FRAME_BYTES + " bytes is due");
+                            + " and at most " + SnapshotFormat.MAX_FRAME_BYTES + " bytes is expected");
         }
         byte[] payload = in.readNBytes(length);
         if (payload.length < length) {

@@ -46,8 +46,8 @@ final class CommitMarking {
             if (!markLagsBehind) {
                 markLagsBehind = true;
                 LOG.warn(
-                        "the disk of the metadata is full: make room in {}; when its log cannot grow any more, this"
-                                + " process ends",
+                        "the metadata disk is full: free disk space in {}; this process exits when its log cannot"
+                                + " grow",
                         directory.path());
             }
         }
@@ -82,8 +82,8 @@ final class CommitMarking {
         if (lastIndex < mark.index() || (marked != null && marked.getTerm() != mark.term())) {
             throw new IOException("entry " + mark.index() + " of term " + mark.term()
                     + " was committed but is not in the log any more (the log ends at " + lastIndex
-                    + "): the disk lost or damaged it. Restore the directory, or empty it and add this node to the"
-                    + " quorum again as a new voter");
+                    + "): the disk lost or corrupted it. Restore the directory, or empty it and add this node"
+                    + " to the quorum again as a new voter");
         }
     }
 }

@@ -38,7 +38,7 @@ final class DurableFiles {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
         } catch (IOException e) {
-            throw new IOException(file + " cannot be forced to the disk: " + e.getMessage(), e);
+            throw new IOException(file + " cannot be fsynced: " + e.getMessage(), e);
         }
     }
 
@@ -46,7 +46,7 @@ final class DurableFiles {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            throw new IOException(directory + " cannot be forced to the disk: " + e.getMessage(), e);
+            throw new IOException(directory + " cannot be fsynced: " + e.getMessage(), e);
         }
     }
 }

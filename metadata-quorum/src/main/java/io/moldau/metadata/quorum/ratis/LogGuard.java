@@ -153,7 +153,7 @@ final class LogGuard {
     }
 
     private String remedy() {
-        return " This controller keeps its log and follows nobody. Do not delete " + directory
+        return " This controller keeps its log and follows no leader. Do not delete " + directory
                 + ": it may be the only copy. Start the other controllers with their latest directories. If those"
                 + " are lost and the cluster has controller.quorum.voters, continue with this log: stop the others,"
                 + " move their metadata directories aside, start them, and run 'moldau quorum resume' on them."

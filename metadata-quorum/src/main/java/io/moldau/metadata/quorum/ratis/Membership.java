@@ -82,7 +82,7 @@ final class Membership {
                     throw new ApiException(
                             Errors.DUPLICATE_VOTER,
                             "Node " + voter.nodeId() + " votes already: the voters are " + keys(voters)
-                                    + ". Remove it before adding it anew.");
+                                    + ". Remove it before adding it again.");
                 }
             }
             if (voter.directoryId().equals(Uuid.ZERO) || voter.host().isEmpty()) {
@@ -122,8 +122,7 @@ final class Membership {
             if (leaving.key().equals(selfId.toString())) {
                 handOver.run();
                 throw new ApiException(
-                        Errors.NOT_CONTROLLER,
-                        "This controller hands leadership over before it is removed; ask again.");
+                        Errors.NOT_CONTROLLER, "This controller hands leadership over before it is removed; retry.");
             }
             List<RaftPeer> current = division == null
                     ? List.of()
@@ -193,8 +192,7 @@ final class Membership {
     }
 
     private static ApiException busy() {
-        return new ApiException(
-                Errors.REQUEST_TIMED_OUT, "Another change of the voters is under way; try again in a while.");
+        return new ApiException(Errors.REQUEST_TIMED_OUT, "Another change of the voters is in progress; retry later.");
     }
 
     private static List<String> keys(Collection<Voter> voters) {
@@ -210,7 +208,7 @@ final class Membership {
                     if (failure != null) {
                         throw new ApiException(
                                 Errors.REQUEST_TIMED_OUT,
-                                "The new voter " + voter.key() + " does not answer at " + voter.host() + ":"
+                                "The new voter " + voter.key() + " does not respond at " + voter.host() + ":"
                                         + voter.port() + ".");
                     }
                     if (!answer.hasRemaining() || answer.get() != 1) {
@@ -254,7 +252,8 @@ final class Membership {
                 new ApiException(Errors.REQUEST_TIMED_OUT, "The change of the voters was not committed in time.");
             case SetConfigurationException e ->
                 new ApiException(
-                        Errors.INVALID_REQUEST, "The voters changed meanwhile, or cannot change so: " + e.getMessage());
+                        Errors.INVALID_REQUEST,
+                        "The voters changed meanwhile, or the change is not possible: " + e.getMessage());
             default -> {
                 LOG.warn("changing the voters failed", cause);
                 yield new ApiException(

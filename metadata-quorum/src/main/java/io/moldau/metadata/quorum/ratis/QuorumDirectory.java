@@ -138,7 +138,7 @@ public final class QuorumDirectory {
         try {
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is damaged: " + e.getMessage() + ". " + remedy(file), e);
+            throw new IOException(file + " is corrupt: " + e.getMessage() + ". " + remedy(file), e);
         }
         String version = properties.getProperty("version", "");
         if (sound && version.matches("\\d{1,9}")) {
@@ -146,7 +146,7 @@ public final class QuorumDirectory {
             FileFormat.QUORUM_PROPERTIES.checkReadable(file, Integer.parseInt(version));
         }
         if (!sound || properties.isEmpty() || !KEYS.containsAll(properties.stringPropertyNames())) {
-            throw new IOException(file + " is damaged. " + remedy(file));
+            throw new IOException(file + " is corrupt. " + remedy(file));
         }
         return properties;
     }

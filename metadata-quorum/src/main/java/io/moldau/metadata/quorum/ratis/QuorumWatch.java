@@ -51,7 +51,7 @@ final class QuorumWatch {
 
     private static String leaderless(List<Voter> voters) {
         if (voters.isEmpty()) {
-            return "This controller is no voter and finds no leader of the metadata quorum. Check"
+            return "This controller is not a voter and finds no leader of the metadata quorum. Check"
                     + " controller.quorum.bootstrap.servers, and that a majority of the voters runs.";
         }
         List<String> named = voters.stream()

@@ -57,14 +57,14 @@ final class RaftBytes {
     /// @throws IOException if the other side answered with an error, or with nothing that can be read
     static <M> M answer(Parser<M> parser, ByteBuffer answer) throws IOException {
         if (!answer.hasRemaining()) {
-            throw new IOException("an empty answer");
+            throw new IOException("an empty response");
         }
         byte kind = answer.get();
         return switch (kind) {
             case ANSWER -> parse(parser, answer);
             case ERROR ->
                 throw new IOException(StandardCharsets.UTF_8.decode(answer).toString());
-            default -> throw new IOException("an answer of kind " + kind);
+            default -> throw new IOException("a response of kind " + kind);
         };
     }
 }

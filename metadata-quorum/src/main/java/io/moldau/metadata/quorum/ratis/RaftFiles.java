@@ -90,7 +90,7 @@ final class RaftFiles {
             restoreVoters(current.resolve("raft-meta.conf"));
             setAside(damaged);
             for (Path file : log.obsolete()) {
-                LOG.warn("{} is deleted: a file behind it is missing, and a snapshot covers both", file);
+                LOG.warn("{} is deleted: a later file is missing, and a snapshot covers both", file);
                 Files.delete(file);
             }
             restoreDigests(snapshot);
@@ -121,15 +121,15 @@ final class RaftFiles {
                                     + ": the log begins with entry "
                                     + log.first() + ", and " + (covered < 0 ? "there is no snapshot" : "the newest one")
                                     + (covered < 0 ? "" : " ends with entry " + covered)
-                            : damaged.getFirst().path() + " is damaged, and the log begins with entry " + log.first()
+                            : damaged.getFirst().path() + " is corrupt, and the log begins with entry " + log.first()
                                     + ", too late to do without it");
         }
         long end = Math.max(covered, log.last());
         if (mark != null && end < Math.max(mark.index(), mark.end())) {
             throw new IOException("the metadata log in " + group.resolve("current") + " ends with entry " + end
                     + ", but entry " + Math.max(mark.index(), mark.end())
-                    + " was there: its newest file is missing, damaged or an older one"
-                    + (damaged.isEmpty() ? "" : ", and " + damaged.getFirst().path() + " is damaged"));
+                    + " was there: its newest file is missing, corrupt or an older one"
+                    + (damaged.isEmpty() ? "" : ", and " + damaged.getFirst().path() + " is corrupt"));
         }
     }
 
@@ -147,7 +147,7 @@ final class RaftFiles {
                     return loaded;
                 }
                 LOG.error(
-                        "{} holds the metadata of cluster {} at offset {} and is not believed",
+                        "{} holds the metadata of cluster {} at offset {} and is ignored",
                         snapshot.path(),
                         loaded.image().cluster().clusterId(),
                         loaded.index());
@@ -158,7 +158,7 @@ final class RaftFiles {
                 }
                 LOG.error("{} is corrupt: its digest is wrong", snapshot.path());
             } catch (IOException | RuntimeException e) {
-                LOG.error("{} is damaged: {}", snapshot.path(), String.valueOf(e.getMessage()));
+                LOG.error("{} is corrupt: {}", snapshot.path(), String.valueOf(e.getMessage()));
             }
             damaged.add(snapshot);
         }
@@ -229,7 +229,7 @@ final class RaftFiles {
             }
         }
         LOG.warn(
-                "The metadata goes on from an older snapshot and the log, as {} was damaged",
+                "Loading the metadata from an older snapshot and the log, because {} is corrupt",
                 damaged.getFirst().path());
     }
 
@@ -241,7 +241,7 @@ final class RaftFiles {
             try {
                 stored = MD5FileUtil.readStoredMd5ForFile(snapshot.path().toFile());
             } catch (IOException | RuntimeException e) {
-                LOG.warn("The digest of {} is damaged and made again", snapshot.path(), e);
+                LOG.warn("The digest of {} is corrupt and is recomputed", snapshot.path(), e);
                 stored = null;
             }
             boolean isNewest = newest != null && snapshot.index() == newest.index();
@@ -263,8 +263,7 @@ final class RaftFiles {
         if (sealed == null) {
             if (written == null) {
                 throw new IOException(
-                        file + " is missing or damaged, and so is vote.mark: what this voter has promised is"
-                                + " not known");
+                        file + " is missing or corrupt, and so is vote.mark: this voter's last vote is unknown");
             }
             voteMark.write(new VoteMark.Vote(written.term(), written.candidate()));
             return;
@@ -274,7 +273,7 @@ final class RaftFiles {
                 ? sealed.candidate()
                 : written != null && written.term() == term ? written.candidate() : "";
         if (written == null || written.term() != term || !written.candidate().equals(candidate)) {
-            LOG.warn("{} is damaged or an older one and is written again: term={} votedFor={}", file, term, candidate);
+            LOG.warn("{} is corrupt or outdated and is rewritten: term={} votedFor={}", file, term, candidate);
             writeVote(file, new Vote(term, candidate));
         }
     }
@@ -340,13 +339,13 @@ final class RaftFiles {
             if (written != null) {
                 sealVoters(written.getTerm(), written.getIndex(), written.getConfigurationEntry());
             } else if (Files.exists(file)) {
-                throw new IOException(file + " is damaged, and so is voters.mark: who votes is not known");
+                throw new IOException(file + " is corrupt, and so is voters.mark: the voters are unknown");
             }
             return;
         }
         LogEntryProto known = LogEntryProto.parseFrom(sealed);
         if (!known.equals(written)) {
-            LOG.warn("{} is written again: it is damaged, an older one, or was written as the last thing", file);
+            LOG.warn("{} is rewritten: it is corrupt, outdated, or was being written at a crash", file);
             DurableFiles.replace(file, ByteBuffer.wrap(known.toByteArray()));
         }
     }

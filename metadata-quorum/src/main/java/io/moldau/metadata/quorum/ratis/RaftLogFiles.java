@@ -159,7 +159,7 @@ final class RaftLogFiles {
     }
 
     private static IOException damaged(Segment segment, int at, long index) {
-        return new IOException(segment.path() + " is damaged at byte " + at + ", where entry " + index + " should be");
+        return new IOException(segment.path() + " is corrupt at byte " + at + ", where entry " + index + " should be");
     }
 
     /// The entry that begins there; null if none is whole.

@@ -293,7 +293,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 ? admission.isRecovering() || fixedVoters(config).size() > 1
                 : admission.isFounder() || !config.voters().isEmpty() || directory.isVoter();
         if (!opens) {
-            LOG.info("this controller is no voter yet: {}", member.selfId);
+            LOG.info("this controller is not a voter yet: {}", member.selfId);
         } else {
             // Ratis registers a bean for JMX on its way to start, which sets up the whole platform bean server: a good
             // part of the start, spent on another thread.
@@ -548,7 +548,7 @@ public final class RatisQuorum implements MetadataQuorum {
         try {
             files.sealVoters(term, index, voters);
         } catch (IOException e) {
-            faults.handle("remembering who votes", e);
+            faults.handle("storing the voters", e);
         }
         inMaintenance(this::votersChanged);
     }
@@ -573,7 +573,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 retire();
             }
         } catch (IOException e) {
-            faults.handle("remembering whether this node is a voter", e);
+            faults.handle("storing whether this node is a voter", e);
         }
     }
 
@@ -610,10 +610,10 @@ public final class RatisQuorum implements MetadataQuorum {
         try {
             directory.markVoter(false);
         } catch (IOException e) {
-            faults.handle("remembering that this node is no voter", e);
+            faults.handle("storing that this node is not a voter", e);
         }
         if (current != null) {
-            LOG.info("this controller is no voter any more: {}", member.selfId);
+            LOG.info("this controller is no longer a voter: {}", member.selfId);
             threads.closeServer(current);
         }
         QuorumListener told = listener;

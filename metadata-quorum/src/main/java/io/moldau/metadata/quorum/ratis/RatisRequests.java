@@ -69,7 +69,7 @@ final class RatisRequests implements RaftRequests, AutoCloseable {
         GuardedServer current = server.get();
         if (current == null) {
             unserved.accept(kind, request);
-            return refused("this controller is no voter");
+            return refused("this controller is not a voter");
         }
         var answer = new CompletableFuture<ByteBuffer>();
         try {

@@ -103,7 +103,7 @@ final class RatisSnapshots implements SnapshotSource {
             deleteTransfers();
         } catch (IOException e) {
             // The next transfer may have begun meanwhile; if it is hit, the leader begins it anew.
-            LOG.warn("what is left of snapshot transfers could not be deleted; the next start tries it again", e);
+            LOG.warn("could not delete incomplete snapshot transfers; the next start retries", e);
         }
     }
 
@@ -218,7 +218,7 @@ final class RatisSnapshots implements SnapshotSource {
                     : Files.getLastModifiedTime(latest.getFile().getPath()).toMillis();
         } catch (IOException e) {
             // A newer one took its place meanwhile.
-            LOG.debug("the newest snapshot's file cannot be looked at", e);
+            LOG.debug("the newest snapshot file cannot be read", e);
             return -1;
         }
     }

@@ -324,7 +324,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 "writing the metadata log",
                 new IOException(
                         FullDisk.isCauseOf(cause)
-                                ? "the disk of the metadata log is full; make room there, then start this node again:"
+                                ? "the disk of the metadata log is full; free disk space there, then start this node again:"
                                         + " nothing that was acknowledged is lost"
                                 : "the metadata log can no longer be written; check the disk, then restart",
                         cause));

@@ -52,11 +52,11 @@ final class SealedFile {
                 if (owner == null || id.equals(owner)) {
                     return bytes.slice(HEAD, length);
                 }
-                LOG.warn("{} is that of another controller and is not believed", path);
+                LOG.warn("{} is that of another controller and is ignored", path);
                 return null;
             }
         }
-        LOG.warn("{} is damaged and is not believed", path);
+        LOG.warn("{} is corrupt and is ignored", path);
         return null;
     }
 

@@ -92,7 +92,7 @@ final class SnapshotScheduler {
             LOG.info("metadata snapshot written: offset={} bytes={}", position.index(), bytes);
             done.complete(position.index());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("writing a metadata snapshot failed; the next is tried in a while", e);
+            LOG.warn("writing a metadata snapshot failed; it will be retried", e);
             done.completeExceptionally(e);
         }
     }

@@ -233,7 +233,8 @@ final class TransportLogAppender extends LogAppenderBase {
                     getFollower().setNextIndex(getNextIndexForInconsistency(before + 1, reply.getNextIndex()));
                 }
             }
-            case UNRECOGNIZED -> LOG.warn("{} answered an append in a way this release does not know", getFollowerId());
+            case UNRECOGNIZED ->
+                LOG.warn("{} sent an append response that this release does not know", getFollowerId());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
     }
@@ -292,7 +293,7 @@ final class TransportLogAppender extends LogAppenderBase {
             @Nullable Throwable failure) {
         workOpen = false;
         if (reply == null) {
-            failed("a piece of a snapshot", failure);
+            failed("a snapshot chunk", failure);
             return;
         }
         succeeded();
@@ -307,7 +308,7 @@ final class TransportLogAppender extends LogAppenderBase {
             // Its log reaches further than this snapshot.
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> installed(snapshot);
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-            default -> failed("a piece of a snapshot", new IOException("the answer was " + reply.getResult()));
+            default -> failed("a snapshot chunk", new IOException("the response was " + reply.getResult()));
         }
     }
 

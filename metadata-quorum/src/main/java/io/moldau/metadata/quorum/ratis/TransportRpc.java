@@ -98,7 +98,7 @@ final class TransportRpc implements RaftServerRpc {
             return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            var interrupted = new InterruptedIOException("interrupted while a voter's answer was awaited");
+            var interrupted = new InterruptedIOException("interrupted while waiting for a voter's response");
             interrupted.initCause(e);
             throw interrupted;
         } catch (ExecutionException e) {

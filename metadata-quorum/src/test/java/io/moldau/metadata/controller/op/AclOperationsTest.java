@@ -113,8 +113,8 @@ class AclOperationsTest {
                         "An ACL needs a definite permission, not ANY",
                         "The principal 'alice' has no type. Write it like User:alice.",
                         "The ACL names no host. Give an address, a network, or * for all.",
-                        "'10.0.0.0/33' is no network: after the slash comes a number from 0 to 32",
-                        "'example.com/8' is no network: what is before the slash is no address");
+                        "'10.0.0.0/33' is not a valid network: the prefix length must be from 0 to 32",
+                        "'example.com/8' is not a valid network: the part before the slash is not an address");
         assertThat(names()).containsExactly("good");
     }
 

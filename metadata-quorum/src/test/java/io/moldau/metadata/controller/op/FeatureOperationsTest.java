@@ -260,7 +260,7 @@ class FeatureOperationsTest {
     @Test
     void aPartitionThatWaitsForAnEligibleLeaderForbidsASafeDowngrade() {
         MetadataImage on = withPartition(updated(cluster(), ELR, 1, UPGRADE), -1, List.of(), List.of(1));
-        assertRefused(on, update(ELR, 0, SAFE), "Partition t-0 has nobody in sync");
+        assertRefused(on, update(ELR, 0, SAFE), "Partition t-0 has no in-sync replica");
         assertThat(updated(on, ELR, 0, UNSAFE).features().level(ELR)).isZero();
     }
 }

@@ -140,7 +140,7 @@ class LeaveFullDirectoriesTest {
                         .partitionResult()
                         .getFirst()
                         .errorMessage())
-                .contains("preferred leader 0", "full disk", "make room");
+                .contains("preferred leader 0", "full disk", "free disk space");
     }
 
     @Test

@@ -71,7 +71,7 @@ class QuotaOperationsTest {
             delimiter = '|',
             nullValues = "-",
             value = {
-                "''                  | producer_byte_rate       | 1    | is for nobody",
+                "''                  | producer_byte_rate       | 1    | has no entity",
                 "group=a             | producer_byte_rate       | 1    | not for group",
                 "user=               | producer_byte_rate       | 1    | name of the user is empty",
                 "ip=1.2.3.4          | producer_byte_rate       | 1    | no quota producer_byte_rate",
@@ -221,7 +221,7 @@ class QuotaOperationsTest {
     @Test
     void filtersWithoutSenseAreRefused() {
         assertThatThrownBy(() -> describe(false, any("ip"), any("user")))
-                .hasMessage("A filter for an ip cannot name a user or a client-id too. Ask for them apart.");
+                .hasMessage("A filter for an ip cannot name a user or a client-id too. Use separate filters.");
         assertThatThrownBy(() -> describe(false, any("user"), any("user")))
                 .hasMessage("The filter names user twice. Name it once.");
         assertThatThrownBy(() -> describe(false, any("group")))

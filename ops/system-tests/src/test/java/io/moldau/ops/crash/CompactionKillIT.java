@@ -112,7 +112,7 @@ class CompactionKillIT {
             }
             assertThat(Scrape.of(url).sum("kafka_log_logcleanermanager_uncleanable_partitions_count"))
                     .isZero();
-            assertThat(node.output()).doesNotContain("OutOfMemory", "cannot be compacted");
+            assertThat(node.output()).doesNotContain("OutOfMemory", "Compaction failed");
             node.stop();
         } finally {
             node.close();

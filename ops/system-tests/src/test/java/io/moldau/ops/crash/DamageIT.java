@@ -196,7 +196,10 @@ class DamageIT {
                 // Perhaps of an earlier round, in which it ran and did not read what it had written.
                 Files.move(metadata(id), folder.resolve("metadata-" + id + "-of-round-" + round));
                 count("refused by name, metadata begun anew", harms);
-            } else if (said.contains("damaged") || said.contains("missing") || said.contains("Restore")) {
+            } else if (said.contains("corrupt")
+                    || said.contains("damaged")
+                    || said.contains("missing")
+                    || said.contains("Restore")) {
                 assertThat(said).as("%s", harms).contains(data(id).toString());
                 count("refused by name", harms);
                 for (Harm harm : harms) {

@@ -189,7 +189,7 @@ final class ClusterFaults {
                         + " `moldau.storage.short.bytes` is free",
                 "KAFKA_STORAGE_ERROR",
                 "the answer",
-                List.of("greedy", "moldau.storage.budget.bytes", "Delete records", "return by themselves"),
+                List.of("greedy", "moldau.storage.budget.bytes", "Delete records", "resume automatically"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var wire = new Wire(cluster.bootstrap());

@@ -50,7 +50,7 @@ final class LogFaults {
                 List.of(
                         "The replica of keys-0 on broker 1 is not compacted, and grows",
                         "it failed",
-                        ".log' is damaged",
+                        ".log' is corrupt",
                         "it copies the log from the leader"),
                 stages -> {
                     try (var one = new TwoDisks(stages, "log.cleaner.backoff.ms", "100")) {

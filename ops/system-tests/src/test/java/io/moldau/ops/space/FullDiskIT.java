@@ -172,7 +172,7 @@ class FullDiskIT {
             administer(admin, GREEDY, rounds);
             var ready = node.get("/ready");
             assertThat(ready.statusCode()).isEqualTo(200);
-            assertThat(ready.body()).contains("takes no records of clients");
+            assertThat(ready.body()).contains("rejects produce requests");
             longest = max(longest, relieve(admin, relief, loads));
         } while (rounds < Relief.values().length || System.nanoTime() - began < PRESSURE.toNanos());
         System.out.printf(
@@ -361,7 +361,7 @@ class FullDiskIT {
                             .as("the node, after %d requests", written)
                             .isFalse();
                     assertThat(String.join("\n", cluster.node(1).lastWords(200)))
-                            .contains("the disk of the metadata log is full", "make room");
+                            .contains("the disk of the metadata log is full", "free disk space");
                     cluster.node(1).start();
                     volume.free();
                     cluster.await("the node to serve again", SOON, () -> {

@@ -37,10 +37,10 @@ public final class HostPattern {
         }
         byte @Nullable [] network = bytes(pattern.substring(0, slash));
         if (network == null) {
-            return "'" + pattern + "' is no network: what is before the slash is no address";
+            return "'" + pattern + "' is not a valid network: the part before the slash is not an address";
         }
         return prefixLength(pattern.substring(slash + 1), network.length) < 0
-                ? "'" + pattern + "' is no network: after the slash comes a number from 0 to "
+                ? "'" + pattern + "' is not a valid network: the prefix length must be from 0 to "
                         + network.length * Byte.SIZE
                 : "";
     }

@@ -26,7 +26,7 @@ public final class DurableDirectories {
         try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            throw new IOException(parent + " cannot be forced to the disk: " + e.getMessage(), e);
+            throw new IOException(parent + " cannot be fsynced: " + e.getMessage(), e);
         }
     }
 }

@@ -80,7 +80,7 @@ public final class MemoryShare {
     /// @return the cause and the remedy, for the client or the log
     public String refuse() {
         countRefusal();
-        return "The node's memory for " + use.label().replace('_', ' ') + " is used up (" + used() + " of " + limit()
+        return "The node's memory for " + use.label().replace('_', ' ') + " is exhausted (" + used() + " of " + limit()
                 + " bytes). Remove what is no longer needed, or restart the node with a larger MOLDAU_HEAP.";
     }
 

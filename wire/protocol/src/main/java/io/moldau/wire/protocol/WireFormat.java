@@ -283,7 +283,7 @@ public final class WireFormat {
 
     private static void checkNullable(boolean nullable, String field) {
         if (!nullable) {
-            throw new UnsupportedFieldException("field " + field + " is null, which this version cannot say");
+            throw new UnsupportedFieldException("field " + field + " is null, which this version does not allow");
         }
     }
 }

@@ -266,7 +266,7 @@ final class Lz4Frames {
             try {
                 return LZ4Factory.fastestInstance().safeDecompressor().decompress(in, 0, size, block, 0, largest);
             } catch (LZ4Exception e) {
-                throw new MalformedMessageException("Records are not sound LZ4 data: " + e.getMessage());
+                throw new MalformedMessageException("Records are not valid LZ4 data: " + e.getMessage());
             }
         }
 
@@ -279,7 +279,7 @@ final class Lz4Frames {
         private void need(int bytes) {
             if (end - next < bytes) {
                 throw new MalformedMessageException(
-                        "LZ4 data ends early: " + bytes + " bytes are due, " + (end - next) + " are left");
+                        "LZ4 data ends early: " + bytes + " bytes are expected, " + (end - next) + " are left");
             }
         }
 

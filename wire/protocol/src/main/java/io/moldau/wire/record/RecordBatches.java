@@ -125,7 +125,7 @@ public final class RecordBatches {
                 ? "even its length is missing"
                 : "it says " + buffer.getInt(position + RecordBatch.LENGTH_OFFSET) + " bytes follow its length";
         return new MalformedMessageException(
-                "The record batch at byte " + position + " is cut off after " + remaining + " bytes; " + declared);
+                "The record batch at byte " + position + " is truncated after " + remaining + " bytes; " + declared);
     }
 
     static MalformedMessageException badLength(ByteBuffer buffer, int position) {

@@ -136,7 +136,7 @@ final class SnappyDecompressor implements Decompressor {
             blockNext = 0;
             blockEnd = Snappy.uncompress(in, 0, length, block, 0);
         } catch (IOException e) {
-            throw new MalformedMessageException("Records are not sound snappy data: " + e.getMessage());
+            throw new MalformedMessageException("Records are not valid snappy data: " + e.getMessage());
         }
     }
 

@@ -73,7 +73,7 @@ final class StreamDecompressor implements Decompressor {
 
     private static MalformedMessageException malformed(String codec, IOException cause) {
         String reason = cause instanceof EOFException ? "it ends too early" : cause.getMessage();
-        return new MalformedMessageException("Records are not sound " + codec + " data: " + reason);
+        return new MalformedMessageException("Records are not valid " + codec + " data: " + reason);
     }
 
     /// Reads a payload from its first byte to its last.

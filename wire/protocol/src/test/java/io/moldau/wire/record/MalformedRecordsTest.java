@@ -35,7 +35,7 @@ class MalformedRecordsTest {
             assertThat(batches.tryNext()).isEqualTo(RecordBatches.Step.TORN);
             assertThatThrownBy(batches::next)
                     .isInstanceOf(MalformedMessageException.class)
-                    .hasMessageContaining("cut off after " + length + " bytes");
+                    .hasMessageContaining("truncated after " + length + " bytes");
             assertThat(batches.nextPosition()).isZero();
         }
     }
