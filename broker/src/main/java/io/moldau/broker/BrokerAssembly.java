@@ -104,6 +104,8 @@ public final class BrokerAssembly {
                 shareDelivery.sessions(),
                 new NodeView.Throttles(replicas.leaderThrottle(), replicas.followerThrottle()),
                 replicas.moves(),
+                groups.shareGroups(),
+                groups.shareGroupLags(),
                 epoch);
     }
 

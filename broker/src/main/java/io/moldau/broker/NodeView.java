@@ -4,6 +4,8 @@ import io.moldau.broker.api.data.FetchSessions;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
+import io.moldau.broker.coordinator.group.ShareGroupCoordinator;
+import io.moldau.broker.coordinator.group.ShareGroupLags;
 import io.moldau.broker.coordinator.share.ShareCoordinator;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.net.NetworkState;
@@ -92,6 +94,8 @@ public record NodeView(
             ShareSessions shareSessions,
             Throttles throttles,
             ReplicaMoves moves,
+            ShareGroupCoordinator shareGroups,
+            ShareGroupLags shareGroupLags,
             LongSupplier epoch) {}
 
     /// What holds back copying (KIP-73).

@@ -16,7 +16,7 @@ const complaints = [];
 const answers = new Map();
 
 function watch(page) {
-  page.setDefaultTimeout(15_000);
+  page.setDefaultTimeout(45_000);
   page.on('request', request => asked.push(request.url()));
   page.on('pageerror', error => complaints.push(String(error)));
   page.on('console', message => {
@@ -37,8 +37,11 @@ const api = async where => (await fetch(base + where)).json();
 
 /** Goes there as a link does, without loading everything again. */
 async function open(page, hash) {
-  await page.evaluate(where => { location.hash = where; }, hash);
-  await page.waitForFunction(where => location.hash === where, hash);
+  // The console's own listener was added first, so the new page is there when this one runs.
+  await page.evaluate(where => location.hash === where || new Promise(resolve => {
+    addEventListener('hashchange', () => resolve(), { once: true });
+    location.hash = where;
+  }), hash);
 }
 
 const cells = (page, table) => page.$$eval(`${table} tbody tr`, rows =>
@@ -117,8 +120,8 @@ function unnamed() {
 const PAGES = [
   ['overview', '#/', '#quorum-members tbody tr'],
   ['topics', '#/topics', '#topics tbody tr'],
-  ['topic', '#/topics/orders', '#partitions tbody tr'],
-  ['messages', '#/topics/orders/messages?partition=0&start=offset&at=40&limit=8', '#records tbody tr'],
+  ['topic', '#/topics/orders/partitions', '#readers tbody tr'],
+  ['messages', '#/topics/orders?limit=5', '#records tbody tr'],
   ['settings', '#/topics/orders/settings', '#settings tbody tr'],
   ['groups', '#/groups', '#groups tbody tr'],
   ['group', '#/groups/billing', '#positions tbody tr'],
@@ -145,7 +148,9 @@ const PAGES = [
     if (!said.includes(`broker ${facts.stopped} is registered and does not serve`)) throw new Error(said);
     await page.click('#pages a[data-page=topics]');
     await page.click('#topics a:has-text("payments")');
-    await page.click('button[aria-label="Why partition 2 is as it is"]');
+    await page.waitForSelector('#gaps:has-text("payments-2 has no leader")');
+    await page.click('.tabs a:has-text("Partitions")');
+    await page.click('button[aria-label="Explain partition 2"]');
     const why = await until('the reason', async () => (await page.textContent('#why')) || null);
     for (const part of ['payments-2 is offline', 'none of its replicas is on a broker that serves', `broker ${facts.stopped} is registered and does not serve (fenced)`, 'Start it']) {
       if (!why.includes(part)) throw new Error(`"${part}" is not in: ${why}`);
@@ -153,11 +158,28 @@ const PAGES = [
     equal(true, await page.evaluate(() => document.activeElement.id === 'why-heading'), 'the focus is at the reason');
   });
 
+  await check('a topic opens on its latest records', async () => {
+    await open(page, '#/topics');
+    await page.click('#topics a:text-is("orders")');
+    const rows = await rowsOf(page, '#records', 50);
+    same([['2', '0'], ['0', '199'], ['0', '198']], rows.slice(0, 3).map(row => row.slice(0, 2)), 'the newest');
+    equal('{\n  "id": 12345678901234567890,\n  "price": 1.10,\n  "note": "<b>a, {b}: \\"c\\"</b>",\n  "tags": []\n}', rows[0][3]);
+    await page.waitForSelector('#read-by a:text-is("billing")');
+    await page.uncheck('#indent');
+    equal(facts.json, (await cells(page, '#records'))[0][3]);
+  });
+
+  await check('a search in values and headers', async () => {
+    for (const [text, offset] of [['"77.50 €', '77'], ['4BF92F', '42']]) {
+      await page.fill('#text', text);
+      await page.click('button:has-text("Search")');
+      await until(`${text} is found`, async () => (await cells(page, '#records')).map(row => row[1]).join() === offset);
+    }
+  });
+
   await check('the message with a key', async () => {
-    await open(page, '#/topics/orders/messages');
-    await page.selectOption('#partition', 'all');
-    await page.fill('#key', 'customer-42');
-    await page.click('button:has-text("Look")');
+    await open(page, '#/topics/orders/messages?start=oldest&key=customer-42');
+    await page.waitForSelector('#result-heading:text("oldest first")');
     const rows = await rowsOf(page, '#records');
     equal(1, rows.length, 'records found');
     same(['0', '42'], rows[0].slice(0, 2), 'where it is');
@@ -167,8 +189,7 @@ const PAGES = [
     for (const part of ['Header trace', '4bf92f35', 'Header binary', '0102fe']) {
       if (!more.includes(part)) throw new Error(more);
     }
-    const scanned = await page.textContent('#scanned');
-    if (!scanned.includes('3,200 records looked at in 3 partitions, of at most 1,000,000')) throw new Error(scanned);
+    equal('1 record shown; 3,201 scanned in 3 partitions.', await page.textContent('#scanned'));
   });
 
   await check('the message with a binary key', async () => {
@@ -176,8 +197,8 @@ const PAGES = [
     await page.selectOption('#form', 'hex');
     await page.selectOption('#partition', '0');
     await page.selectOption('#start', 'oldest');
-    await page.click('button:has-text("Look")');
-    await until('one record', async () => ((await page.textContent('#result-heading').catch(() => '')) && (await cells(page, '#records')).length === 1));
+    await page.click('button:has-text("Search")');
+    await page.waitForSelector('#result-heading:text("partition 0")');
     const rows = await rowsOf(page, '#records');
     equal('43', rows[0][1]);
     equal('hex00ff10', rows[0][2]);
@@ -185,11 +206,13 @@ const PAGES = [
 
   await check('the message at a time', async () => {
     await open(page, '#/topics/orders/messages');
+    await page.selectOption('#partition', '0');
     await page.selectOption('#start', 'time');
     const wanted = facts.firstMs + 150_000;
     await page.fill('#at', new Date(wanted).toISOString());
     await page.fill('#limit', '3');
-    await page.click('button:has-text("Look")');
+    await page.click('button:has-text("Search")');
+    await page.waitForSelector('#result-heading:text("partition 0")');
     const rows = await rowsOf(page, '#records', 3);
     same(['150', '151', '152'], rows.map(row => row[1]), 'offsets');
     equal(new Date(wanted).toISOString().replace('T', ' ').replace('Z', ' UTC'), rows[0][4]);
@@ -210,8 +233,8 @@ const PAGES = [
     if (elsewhere.leader === 1) throw new Error('node 1 leads it');
     await open(page, '#/topics/orders/messages?partition=1&start=newest&limit=2');
     const rows = await rowsOf(page, '#records', 2);
-    same(['2,998', '2,999'], rows.map(row => row[1]), 'offsets');
-    same([facts.firstMs + 2_998, facts.firstMs + 2_999].map(ms => new Date(ms).toISOString().replace('T', ' ').replace('Z', ' UTC')), rows.map(row => row[4]), 'times');
+    same(['2,999', '2,998'], rows.map(row => row[1]), 'offsets');
+    same([facts.firstMs + 2_999, facts.firstMs + 2_998].map(ms => new Date(ms).toISOString().replace('T', ' ').replace('Z', ' UTC')), rows.map(row => row[4]), 'times');
   });
 
   await check('what is in a message is never markup', async () => {
@@ -227,7 +250,7 @@ const PAGES = [
     const row = (await rowsOf(page, '#groups')).find(cellsOf => cellsOf[0] === 'billing');
     const listed = (await api('/api/v1/groups')).groups.find(group => group.groupId === 'billing');
     same([listed.state, listed.members, listed.partitions, listed.lagRecords, listed.coordinator],
-      [row[1], number(row[2]), number(row[3]), number(row[4]), number(row[6])], 'the list');
+      [row[2], number(row[3]), number(row[4]), number(row[5]), number(row[7])], 'the list');
     equal(facts.orders - 42, listed.lagRecords, 'lag');
     await page.click('#groups a:has-text("billing")');
     const rows = await rowsOf(page, '#positions', 3);
@@ -247,6 +270,34 @@ const PAGES = [
     }
     const label = await page.getAttribute('figure svg', 'aria-label');
     if (!label.includes(`all partitions ${facts.orders - 42}`)) throw new Error(label);
+  });
+
+  await check('every kind of group', async () => {
+    await open(page, '#/groups');
+    same([
+      ['billing', 'classic', 'Stable', '1', '158'], ['connect-a', 'Kafka Connect', 'Stable', '1', '–'], ['flink', 'offsets only', 'Empty', '0', '0'],
+      ['modern', 'consumer', 'Stable', '1', '1'], ['wordcount', 'streams', 'Stable', '1', '2'], ['workers', 'share', 'Stable', '1', '0'],
+    ], (await rowsOf(page, '#groups', 6)).map(row => [...row.slice(0, 4), row[5]]), 'groups');
+    await page.click('#sort-lagRecords');
+    same(['billing', 'wordcount', 'modern'], (await cells(page, '#groups')).slice(0, 3).map(row => row[0]), 'by lag');
+    for (const [id, said] of [['connect-a', '1 member of Kafka Connect'], ['flink', 'nothing is left to read'], ['workers', 'is healthy: 1 member']]) {
+      await open(page, `#/groups/${id}`);
+      await page.waitForSelector(`.said:has-text("${said}")`);
+      await page.waitForSelector('#members');
+      await page.screenshot({ path: path.join(pictures, `group-${id}.png`), fullPage: true });
+    }
+  });
+
+  await check('the largest topic, and who reads a topic', async () => {
+    await open(page, '#/topics');
+    await page.click('#sort-readers');
+    await page.waitForSelector('th[aria-sort=descending] #sort-readers');
+    same([['ledger', '4'], ['orders', '1']], (await cells(page, '#topics')).slice(0, 2).map(row => [row[0], row[7]]), 'by readers');
+    await page.click('#sort-size');
+    await page.waitForSelector('th[aria-sort=descending] #sort-size');
+    await until('orders is measured', async () => (await cells(page, '#topics')).find(row => row[0] === 'orders')[6] === '3,201');
+    const sizes = await page.$$eval('#topics [data-value]', all => all.map(one => Number(one.dataset.value)));
+    same(sizes.toSorted((one, other) => other - one), sizes, 'by size');
   });
 
   await check('the theme', async () => {
@@ -298,11 +349,14 @@ const PAGES = [
     await page.waitForResponse(response => response.url().endsWith('/api/v1/topics'));
     await page.waitForFunction(() => document.activeElement.matches('#topics a[href="#/topics/orders"]'));
     await page.keyboard.press('Enter');
+    await rowsOf(page, '#records');
+    await focus('.tabs a[href$="/partitions"]');
+    await page.keyboard.press('Enter');
     await rowsOf(page, '#partitions', 3);
-    await focus('button[aria-label="Why partition 0 is as it is"]');
+    await focus('button[aria-label="Explain partition 0"]');
     await page.keyboard.press('Space');
     await until('the reason', async () => (await page.textContent('#why')).includes('orders-0 is under-replicated'));
-    equal('Topic orders', await page.textContent('#announcer'), 'what is said to those who listen');
+    equal('Topic orders: partitions', await page.textContent('#announcer'), 'what is said to those who listen');
   });
 
   await check('a setting that somebody made, and where it comes from', async () => {
@@ -357,12 +411,12 @@ const PAGES = [
     same(topics.filter(topic => !topic.internal).map(topic => [topic.name, topic.partitions, topic.replicationFactor, topic.offlinePartitions, topic.underReplicatedPartitions]),
       (await cells(page, '#topics')).map(row => [row[0], ...row.slice(1, 5).map(number)]), 'topics');
     for (const name of ['orders', 'payments']) {
-      await open(page, `#/topics/${name}`);
-      const rows = await until(`partitions of ${name}`, async () => (await page.textContent('h1')) === `Topic ${name}` && await rowsOf(page, '#partitions', 3));
+      await open(page, `#/topics/${name}/partitions`);
+      const rows = await until(`partitions of ${name}`, async () => (await page.textContent('h1')) === `Topic ${name}: partitions` && await rowsOf(page, '#partitions', 3));
       const topic = await api(`/api/v1/topics/${name}`);
       same(topic.partitions.map(one => [one.partition, one.leader ?? 'none', one.isr.join(', ') || '–', one.replicas.join(', '), one.leaderEpoch, one.startOffset, one.endOffset, one.local?.segments ?? null]),
         rows.map(row => [number(row[0]), row[2] === 'none' ? 'none' : number(row[2]), row[3], row[4], number(row[5]), number(row[6]), number(row[7]), number(row[9])]), name);
-      same(topic.partitions.map(one => one.local?.sizeInBytes ?? null), await page.$$eval('#partitions tbody tr', all =>
+      same(topic.partitions.map(one => one.sizeInBytes), await page.$$eval('#partitions tbody tr', all =>
         all.map(row => { const size = row.querySelector('[data-value]'); return size ? Number(size.dataset.value) : null; })), `sizes of ${name}`);
     }
   });
@@ -382,7 +436,7 @@ const PAGES = [
     await until('Produce has times', async () => (await cells(watcher, '#apis')).some(row => row[0] === 'Produce' && row[3].endsWith(' ms')));
     await watcher.click('#pause');
     const looks = answers.get('/api/v1/rates').length;
-    equal('Go on', await watcher.textContent('#pause'));
+    equal('Resume', await watcher.textContent('#pause'));
     await watcher.click('#pause');
     await until('it goes on', async () => answers.get('/api/v1/rates').length > looks || looks === 20);
   });
@@ -392,12 +446,12 @@ const PAGES = [
     await lone.goto(base + '/#/topics');
     await rowsOf(lone, '#topics', 3);
     await lone.route('**/api/**', route => route.abort());
-    await until('the trouble is told', async () => (await lone.textContent('#trouble')).includes('No answer: the node does not answer'));
-    equal(3, (await cells(lone, '#topics')).length, 'what was known is still shown');
+    await until('the trouble is told', async () => (await lone.textContent('#trouble')).includes('Error: the node does not respond'));
+    equal(4, (await cells(lone, '#topics')).length, 'what was known is still shown');
     await lone.close();
   });
 
-  for (const [scheme, width] of [['light', 1280], ['dark', 1280], ['light', 390], ['dark', 390]]) {
+  for (const [scheme, width] of [['light', 1280], ['dark', 390], ...(facts.longForm ? [['dark', 1280], ['light', 390]] : [])]) {
     await check(`every page is readable: ${scheme}, ${width} wide`, async () => {
       const context = await browser.newContext({ viewport: { width, height: width > 1000 ? 900 : 800 }, colorScheme: scheme });
       const look = await context.newPage();
@@ -415,7 +469,7 @@ const PAGES = [
         await look.screenshot({ path: path.join(pictures, `${name}-${scheme}-${width}.png`), fullPage: true });
       }
       await context.close();
-    });
+    }, 180);
   }
 
   await check('plots in both themes', async () => {

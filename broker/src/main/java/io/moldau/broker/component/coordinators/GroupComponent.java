@@ -80,6 +80,14 @@ public final class GroupComponent implements Component {
                 node.background());
     }
 
+    public ShareGroupCoordinator shareGroups() {
+        return shareGroups;
+    }
+
+    public ShareGroupLags shareGroupLags() {
+        return shareGroupLags;
+    }
+
     public GroupCoordinator coordinator() {
         return groups;
     }

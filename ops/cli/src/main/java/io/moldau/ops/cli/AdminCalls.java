@@ -2,6 +2,7 @@ package io.moldau.ops.cli;
 
 import io.moldau.common.Errors;
 import io.moldau.ops.report.ErrorRemedy;
+import io.moldau.ops.report.Words;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -14,16 +15,19 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedEndpointTypeException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,10 +102,20 @@ public record AdminCalls(
                 new ToolException(
                         "The node at " + asked + " plays the other role: " + reason,
                         "Give brokers with --bootstrap-server and controllers with --bootstrap-controller.");
+            case SslAuthenticationException _ -> tlsFailure(asked, cause);
+            case UnsupportedSaslMechanismException _ ->
+                new ToolException(
+                        "Authentication failed at " + asked + ": " + reason,
+                        "Set sasl.mechanism to one that the listener has enabled.");
+            case IllegalSaslStateException _ ->
+                new ToolException(
+                        "Authentication failed at " + asked + ": the listener does not expect SASL. " + reason,
+                        "Set security.protocol=PLAINTEXT or SSL, or use the port of a SASL listener.");
             case AuthenticationException _ ->
                 new ToolException(
-                        "The nodes at " + asked + " do not let this client in: " + reason,
-                        "Give its credentials in a properties file with --command-config.");
+                        "Authentication failed at " + asked + ": "
+                                + reason.replaceFirst("^Authentication failed: ", ""),
+                        "Check sasl.mechanism and the credentials in sasl.jaas.config, in --command-config or the profile.");
             case AuthorizationException _ ->
                 new ToolException(
                         "The cluster refuses " + what + ": " + reason, "Ask for the rights, or use another principal.");
@@ -149,6 +163,25 @@ public record AdminCalls(
                                 .code())));
             default -> new ToolException(what + " failed: " + cause, "The log of the asked node may tell more.");
         };
+    }
+
+    static ToolException tlsFailure(String address, Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String reason = Words.clause(root.getMessage());
+        String remedy;
+        if (reason.contains("subject alternative") || reason.contains("No name matching")) {
+            remedy = "Connect by a name or address that the broker's certificate has.";
+        } else if (reason.contains("Received fatal alert")) {
+            remedy =
+                    "The listener rejected this client: check its certificate (ssl.keystore.location), and ssl.enabled.protocols.";
+        } else {
+            remedy =
+                    "Check that ssl.truststore.location has the authority of the broker's certificate, and that the certificate has not expired.";
+        }
+        return new ToolException("TLS handshake failed with " + address + ": " + reason + ".", remedy);
     }
 
     private ToolException unreachable(String what, String reason) {

@@ -3,6 +3,7 @@ package io.moldau.ops.cli;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.SystemTime;
 import io.moldau.log.space.SpaceMarks;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.Picture.Broker;
@@ -15,6 +16,7 @@ import io.moldau.ops.report.QuorumReport.Replica;
 import io.moldau.ops.report.TransactionExplanation.OpenProducer;
 import io.moldau.ops.report.TransactionExplanation.Transaction;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,6 +48,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -58,6 +61,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /// A cluster behind Kafka's Admin client.
 final class AdminCluster implements Cluster {
@@ -78,8 +84,10 @@ final class AdminCluster implements Cluster {
     private final Admin admin;
     private final AdminCalls calls;
     private final AdminGroups groups;
+    private final UnreadRecords unread;
 
-    private AdminCluster(Admin admin, AdminCalls calls) {
+    private AdminCluster(Admin admin, AdminCalls calls, UnreadRecords unread) {
+        this.unread = unread;
         this.admin = admin;
         this.calls = calls;
         this.groups = new AdminGroups(admin, calls);
@@ -88,7 +96,11 @@ final class AdminCluster implements Cluster {
     /// @throws ToolException if the properties are no client's properties
     static Cluster connect(Properties properties, Machine machine) {
         return Bootstrap.made(
-                properties, () -> new AdminCluster(Admin.create(properties), Bootstrap.calls(properties, machine)));
+                properties,
+                () -> new AdminCluster(
+                        Admin.create(properties),
+                        Bootstrap.calls(properties, machine),
+                        new UnreadRecords(properties, new SystemTime())));
     }
 
     @Override
@@ -306,6 +318,22 @@ final class AdminCluster implements Cluster {
     }
 
     @Override
+    public TopicUsage usage(List<Topic> topics) {
+        return new AdminUsage(admin, calls).of(topics);
+    }
+
+    @Override
+    public void deleteRecords(Map<TopicPartition, Long> starts) {
+        var responses = admin.deleteRecords(starts.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                it -> theirs(it.getKey()), it -> RecordsToDelete.beforeOffset(it.getValue()))))
+                .lowWatermarks();
+        String others = starts.size() > 1 ? " (other partitions may have succeeded)" : "";
+        responses.forEach(
+                (partition, response) -> calls.get("the deletion of records in " + partition + others, response));
+    }
+
+    @Override
     public void addPartitions(String topic, int total) {
         calls.get(
                 "the change of topic " + topic + " to " + total + " partitions",
@@ -375,6 +403,16 @@ final class AdminCluster implements Cluster {
     @Override
     public Group group(String id) {
         return groups.one(id);
+    }
+
+    @Override
+    public Group group(GroupName listed) {
+        return groups.one(listed);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> unread(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
+        return unread.of(offsets, ends);
     }
 
     @Override
@@ -510,6 +548,24 @@ final class AdminCluster implements Cluster {
     // ---- Who may do what.
 
     @Override
+    public Map<ClientQuotaEntity, Map<String, Double>> quotas() {
+        return calls.get(
+                "the list of quotas",
+                admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+    }
+
+    @Override
+    public void alterQuotas(ClientQuotaEntity entity, Map<String, Double> set, List<String> unset) {
+        List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
+        set.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, value)));
+        unset.forEach(key -> changes.add(new ClientQuotaAlteration.Op(key, null)));
+        calls.get(
+                "the change of quotas",
+                admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
+                        .all());
+    }
+
+    @Override
     public Collection<AclBinding> acls(AclBindingFilter which) {
         return calls.feature(
                 NO_ACLS, "the list of rights", admin.describeAcls(which).values());
@@ -566,6 +622,7 @@ final class AdminCluster implements Cluster {
 
     @Override
     public void close() {
+        unread.close();
         admin.close(Duration.ZERO);
     }
 }

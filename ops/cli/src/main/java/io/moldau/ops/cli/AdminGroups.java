@@ -2,25 +2,32 @@ package io.moldau.ops.cli;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.ops.cli.Cluster.GroupName;
+import io.moldau.ops.report.GroupReport;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.GroupReport.Member;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
-/// Groups by the reference's admin client: those of consumers, of either protocol, and share groups, which have
-/// requests of their own for the same things.
+/// Groups through Kafka's admin client, which has other requests for each type of group.
 final class AdminGroups {
 
     private final Admin admin;
@@ -32,7 +39,11 @@ final class AdminGroups {
     }
 
     List<GroupName> all() {
-        return calls.get("the list of groups", admin.listGroups().all()).stream()
+        return named(calls.get("the list of groups", admin.listGroups().all()));
+    }
+
+    private static List<GroupName> named(Collection<GroupListing> groups) {
+        return groups.stream()
                 .map(group -> new GroupName(
                         group.groupId(),
                         group.type().map(AdminGroups::lowerCase).orElse(""),
@@ -46,21 +57,37 @@ final class AdminGroups {
         return name.toString().toLowerCase(Locale.ROOT);
     }
 
+    /// A broker that cannot list its groups does not stand in the way of the others' groups.
+    private Optional<GroupName> listed(String id) {
+        return named(calls.get("the list of groups", admin.listGroups().valid())).stream()
+                .filter(group -> group.id().equals(id))
+                .findFirst();
+    }
+
     private boolean isShareGroup(String id) {
-        return all().stream()
-                .anyMatch(group -> group.id().equals(id) && group.type().equals("share"));
+        return listed(id).filter(group -> group.type().equals("share")).isPresent();
     }
 
     Group one(String id) {
-        return isShareGroup(id) ? shareGroup(id) : consumerGroup(id);
+        return listed(id).map(this::one).orElseGet(() -> consumerGroup(id));
     }
 
-    private Group consumerGroup(String id) {
-        var group = calls.get(
-                "the description of group " + id,
-                Objects.requireNonNull(admin.describeConsumerGroups(List.of(id))
-                        .describedGroups()
-                        .get(id)));
+    Group one(GroupName listed) {
+        return switch (listed.type()) {
+            case "share" -> shareGroup(listed.id());
+            case "streams" -> streamsGroup(listed.id());
+            default ->
+                GroupReport.readsPartitions(listed.type(), listed.protocol())
+                        ? consumerGroup(listed.id())
+                        : otherGroup(listed.id());
+        };
+    }
+
+    private <T> T described(String id, Map<String, KafkaFuture<T>> responses) {
+        return calls.get("the description of group " + id, Objects.requireNonNull(responses.get(id)));
+    }
+
+    private Map<TopicPartition, Long> committed(String id) {
         Map<TopicPartition, Long> committed = new HashMap<>();
         calls.get(
                         "the committed offsets of group " + id,
@@ -70,6 +97,61 @@ final class AdminGroups {
                         committed.put(AdminCluster.ours(partition), offset.offset());
                     }
                 });
+        return committed;
+    }
+
+    /// Such as Kafka Connect's: the assignments are no partitions.
+    private Group otherGroup(String id) {
+        var group = described(id, admin.describeClassicGroups(List.of(id)).describedGroups());
+        return new Group(
+                id,
+                "classic",
+                group.state().toString(),
+                group.protocolData(),
+                coordinator(group.coordinator()),
+                group.members().stream()
+                        .map(member -> member(member.consumerId(), member.clientId(), member.host(), List.of()))
+                        .sorted(Comparator.comparing(Member::id))
+                        .toList(),
+                committed(id),
+                group.protocol(),
+                Map.of());
+    }
+
+    /// An active task reads its partition of each source topic of its subtopology.
+    private Group streamsGroup(String id) {
+        var group = described(id, admin.describeStreamsGroups(List.of(id)).describedGroups());
+        Map<String, List<String>> sources = new HashMap<>();
+        group.subtopologies()
+                .forEach(part -> sources.put(
+                        part.subtopologyId(),
+                        Stream.concat(part.sourceTopics().stream(), part.repartitionSourceTopics().keySet().stream())
+                                .toList()));
+        List<Member> members = new ArrayList<>();
+        for (var member : group.members()) {
+            Set<TopicPartition> assigned = new HashSet<>();
+            for (var tasks : member.assignment().activeTasks()) {
+                for (String topic : sources.getOrDefault(tasks.subtopologyId(), List.of())) {
+                    tasks.partitions().forEach(partition -> assigned.add(new TopicPartition(topic, partition)));
+                }
+            }
+            members.add(new Member(member.memberId(), member.clientId(), member.clientHost(), assigned));
+        }
+        members.sort(Comparator.comparing(Member::id));
+        return new Group(
+                id,
+                "streams",
+                group.groupState().toString(),
+                "",
+                coordinator(group.coordinator()),
+                members,
+                committed(id),
+                "streams",
+                Map.of());
+    }
+
+    private Group consumerGroup(String id) {
+        var group = described(id, admin.describeConsumerGroups(List.of(id)).describedGroups());
         return new Group(
                 id,
                 lowerCase(group.type()),
@@ -84,7 +166,9 @@ final class AdminGroups {
                                 member.assignment().topicPartitions()))
                         .sorted(Comparator.comparing(Member::id))
                         .toList(),
-                committed);
+                committed(id),
+                group.isSimpleConsumerGroup() ? "" : "consumer",
+                Map.of());
     }
 
     /// What it has committed is where its first record is that is not done with.
@@ -94,6 +178,7 @@ final class AdminGroups {
                 Objects.requireNonNull(
                         admin.describeShareGroups(List.of(id)).describedGroups().get(id)));
         Map<TopicPartition, Long> committed = new HashMap<>();
+        Map<TopicPartition, Long> lags = new HashMap<>();
         calls.get(
                         "the offsets of share group " + id,
                         admin.listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()))
@@ -101,6 +186,7 @@ final class AdminGroups {
                 .forEach((partition, offset) -> {
                     if (offset != null && offset.startOffset() >= 0) {
                         committed.put(AdminCluster.ours(partition), offset.startOffset());
+                        offset.lag().ifPresent(lag -> lags.put(AdminCluster.ours(partition), lag));
                     }
                 });
         return new Group(
@@ -117,7 +203,9 @@ final class AdminGroups {
                                 member.assignment().topicPartitions()))
                         .sorted(Comparator.comparing(Member::id))
                         .toList(),
-                committed);
+                committed,
+                "share",
+                lags);
     }
 
     private static int coordinator(@Nullable Node node) {

@@ -6,7 +6,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Properties;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
 
 /// Who a command is at the admin listeners of nodes, by the properties of `--command-config`. Pure.
@@ -26,7 +25,7 @@ record AdminLogin(String authorization, String missing) {
         if (!token.isEmpty()) {
             return new AdminLogin("Bearer " + token, "");
         }
-        String protocol = client.getProperty(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
+        String protocol = ClientSettings.protocol(client);
         if (!protocol.startsWith("SASL_")) {
             return nothing("this command has no user");
         }

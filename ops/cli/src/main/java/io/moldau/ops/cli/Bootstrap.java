@@ -1,9 +1,11 @@
 package io.moldau.ops.cli;
 
+import io.moldau.ops.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
@@ -37,6 +39,7 @@ public final class Bootstrap {
 
     /// @throws ToolException if none of the addresses takes a connection, with what happened at each
     static void check(Properties properties, Machine machine) {
+        ToolException mismatch = null;
         List<String> failures = new ArrayList<>();
         for (String address : asked(properties).split(",", -1)) {
             HostPort to = hostPort(address);
@@ -45,10 +48,18 @@ public final class Bootstrap {
                 return;
             }
             String failure = machine.dial(to.host(), to.port());
-            if (failure.isEmpty()) {
+            if (!failure.isEmpty()) {
+                failures.add(address.strip() + ": " + failure);
+                continue;
+            }
+            ToolException found = machine.mismatch(to.host(), to.port(), properties);
+            if (found == null) {
                 return;
             }
-            failures.add(address.strip() + ": " + failure);
+            mismatch = found;
+        }
+        if (mismatch != null) {
+            throw mismatch;
         }
         String option = asksControllers(properties) ? "--bootstrap-controller" : "--bootstrap-server";
         throw new ToolException(
@@ -105,10 +116,29 @@ public final class Bootstrap {
         try {
             return client.get();
         } catch (KafkaException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new ToolException(
-                    "No client can be made for " + asked(properties) + ": " + cause.getMessage() + ".",
-                    "Give HOST:PORT of running nodes, and in --command-config keys of Kafka's clients.");
+                    "The client for " + asked(properties) + " cannot be created: " + reason(e) + ".",
+                    "Check the address (HOST:PORT), and the Kafka client properties in --command-config or the profile.");
         }
+    }
+
+    /// The causes under the client's own "Failed to create".
+    private static String reason(Throwable failure) {
+        List<String> reasons = new ArrayList<>();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            // The parser's messages quote the text, which holds a password.
+            if (Stream.of(cause.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().endsWith(".JaasConfig"))) {
+                return "sasl.jaas.config is malformed; its form is MODULE required username=\"NAME\" password=\"PASSWORD\";";
+            }
+            String message = Words.clause(cause.getMessage());
+            if (message.contains("in the JAAS configuration")) {
+                return "SASL needs credentials, and sasl.jaas.config is not set";
+            }
+            if (!message.startsWith("Failed to c") || cause.getCause() == null) {
+                reasons.add(cause instanceof java.nio.file.NoSuchFileException ? "the file does not exist" : message);
+            }
+        }
+        return String.join(": ", reasons.stream().distinct().toList());
     }
 }

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
 /// A running cluster, as commands see it. Every method waits for the answer; one that fails throws
@@ -74,6 +75,11 @@ public interface Cluster extends AutoCloseable {
 
     void deleteTopic(String name);
 
+    TopicUsage usage(List<Topic> topics);
+
+    /// @param starts the first offset that stays
+    void deleteRecords(Map<TopicPartition, Long> starts);
+
     /// @param total how many there are afterwards
     void addPartitions(String topic, int total);
 
@@ -110,6 +116,14 @@ public interface Cluster extends AutoCloseable {
 
     Group group(String id);
 
+    /// The same for a group whose type is known.
+    default Group group(GroupName listed) {
+        return group(listed.id());
+    }
+
+    /// The lag behind these offsets without transaction markers and aborted records, where that could be found out.
+    Map<TopicPartition, Long> unread(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends);
+
     void deleteGroup(String id);
 
     void commit(String group, Map<TopicPartition, Long> offsets);
@@ -133,6 +147,10 @@ public interface Cluster extends AutoCloseable {
     Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions);
 
     // ---- Who may do what.
+
+    Map<ClientQuotaEntity, Map<String, Double>> quotas();
+
+    void alterQuotas(ClientQuotaEntity entity, Map<String, Double> set, List<String> unset);
 
     Collection<AclBinding> acls(AclBindingFilter which);
 

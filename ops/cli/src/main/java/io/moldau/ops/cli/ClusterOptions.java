@@ -1,14 +1,18 @@
 package io.moldau.ops.cli;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The options that say which cluster is meant, the same for every command.
 public final class ClusterOptions {
@@ -33,6 +37,15 @@ public final class ClusterOptions {
             paramLabel = "FILE",
             description = "Properties of Kafka's clients, such as those for TLS and SASL.")
     private @Nullable Path config;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description = "A stored address and client settings; see 'moldau profile'.")
+    private @Nullable String profile;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     @Option(
             names = "--timeout",
@@ -61,9 +74,11 @@ public final class ClusterOptions {
                     "--bootstrap-server and --bootstrap-controller exclude each other.", "Give one of the two.");
         }
         var properties = new Properties();
-        if (config != null) {
-            read(config, properties);
-        }
+        Map<String, String> given = config == null ? Map.of() : ClientSettings.read(config);
+        Map<String, String> settings = new HashMap<>(profile(given));
+        settings.putAll(given);
+        ClientSettings.check(settings);
+        properties.putAll(settings);
         String timeoutMs = Long.toString(Math.max(1, seconds) * 1000L);
         properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
         properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs);
@@ -77,13 +92,37 @@ public final class ClusterOptions {
         return properties;
     }
 
-    private static void read(Path file, Properties into) {
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            into.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new ToolException(
-                    "The file " + file + " of --command-config cannot be read: " + e + ".",
-                    "Name a readable file of Java properties.");
+    /// The settings of the profile that applies; none if no profile does.
+    private Map<String, String> profile(Map<String, String> given) {
+        Machine machine = ((Tool) Objects.requireNonNull(command).root().userObject()).machine();
+        var profiles = new Profiles(machine);
+        String named = profile != null ? profile : machine.environment().getOrDefault(Profiles.VARIABLE, "");
+        if (profile != null || !named.isEmpty()) {
+            return profiles.read(named);
         }
+        String current = profiles.current();
+        if (current == null) {
+            return Map.of();
+        }
+        Map<String, String> settings = profiles.read(current);
+        String address = controllers != null ? controllers : servers != null ? servers : ClientSettings.address(given);
+        // Nobody has named the profile, so its credentials must not go to another cluster.
+        return address.isEmpty() || address.equals(ClientSettings.address(settings)) ? settings : Map.of();
+    }
+
+    /// The same cluster as arguments of another command.
+    List<String> words() {
+        return Stream.of(
+                        word("--bootstrap-server", servers),
+                        word("--bootstrap-controller", controllers),
+                        word("--command-config", config),
+                        word("--profile", profile),
+                        word("--timeout", timeoutSeconds))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<String> word(String option, @Nullable Object value) {
+        return Optional.ofNullable(value).map(given -> option + "=" + given);
     }
 }

@@ -41,11 +41,18 @@ import picocli.CommandLine.Parameters;
             "  moldau consume orders -e -F '%%p:%%o %%T %%k=%%v %%h'",
             "  moldau consume orders --since -15m --json -n 100",
             "  moldau consume orders -p 3 --offset -10 -e",
+            "  moldau consume orders -e --isolation read_committed",
             "  moldau consume orders -g billing-copy"
         })
 final class ConsumeCommand implements Callable<Integer> {
 
     private static final Duration POLL = Duration.ofMillis(200);
+
+    /// The values of `isolation.level`.
+    private enum Isolation {
+        read_committed,
+        read_uncommitted
+    }
 
     /// Where reading begins; one of them, or none.
     private static final class Begin {
@@ -106,6 +113,13 @@ final class ConsumeCommand implements Callable<Integer> {
                     + " timestamp, %%h headers (default: %%v).")
     private String format = "%v";
 
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description =
+                    "read_committed skips aborted transactions and stops before open ones; read_uncommitted prints all records (default: isolation.level of the client settings, else read_uncommitted).")
+    private @Nullable Isolation isolation;
+
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
 
@@ -148,6 +162,9 @@ final class ConsumeCommand implements Callable<Integer> {
         properties.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
         properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
         properties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, exitAtEnd || group != null ? "earliest" : "latest");
+        if (isolation != null) {
+            properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation.name());
+        }
         String member = group;
         if (member != null) {
             properties.put(ConsumerConfig.GROUP_ID_CONFIG, member);

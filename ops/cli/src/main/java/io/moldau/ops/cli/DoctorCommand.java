@@ -6,7 +6,6 @@ import io.moldau.ops.report.Finding;
 import io.moldau.ops.report.GroupReport;
 import io.moldau.ops.report.Picture;
 import io.moldau.ops.report.QuorumReport;
-import io.moldau.ops.report.Words;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +42,9 @@ final class DoctorCommand implements Callable<Integer> {
 
     /// Of groups without members their lag is looked at; of so many at most.
     private static final int MOST_GROUPS = 500;
+
+    /// Each failure may have taken a whole timeout.
+    private static final int MOST_FAILED_GROUPS = 5;
 
     /// The default of `--timeout` while a node reports that the quorum may be gone.
     static final int DOUBTFUL_SECONDS = 3;
@@ -122,12 +124,7 @@ final class DoctorCommand implements Callable<Integer> {
         picture.brokers().stream()
                 .filter(broker -> !broker.fenced())
                 .forEach(broker -> findings.addAll(BrokerHazards.of(cluster, broker.id(), survey.hazards())));
-        if (findings.isEmpty()) {
-            findings.add(Finding.ok(
-                    "Nothing is wrong with " + Words.count(picture.brokers().size(), "broker") + " and "
-                            + Words.count(picture.topics().size(), "topic") + "."));
-        }
-        return told(findings);
+        return told(Diagnosis.concluded(picture, findings));
     }
 
     private int told(List<Finding> findings) {
@@ -147,15 +144,30 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private static List<Finding> groups(Cluster cluster, Picture picture) {
+        List<Cluster.GroupName> idle;
+        try {
+            idle = cluster.groups().stream()
+                    .filter(group ->
+                            group.state().equals("Empty") && Explanation.coordinator(picture, group.id()) == null)
+                    .limit(MOST_GROUPS)
+                    .toList();
+        } catch (ToolException e) {
+            return List.of(Finding.warning("The groups were not checked. " + e.getMessage(), e.remedy()));
+        }
+        List<Finding> findings = new ArrayList<>();
         List<GroupReport> reports = new ArrayList<>();
-        for (Cluster.GroupName group : cluster.groups()) {
-            if (reports.size() < MOST_GROUPS
-                    && Explanation.coordinator(picture, group.id()) == null
-                    && !group.type().equals("share")
-                    && !group.type().equals("streams")) {
-                reports.add(GroupsCommand.report(cluster, group.id()));
+        for (Cluster.GroupName group : idle) {
+            try {
+                reports.add(GroupsCommand.report(cluster, cluster.group(group)));
+            } catch (ToolException e) {
+                findings.add(Explanation.undescribed(group.id(), String.valueOf(e.getMessage())));
+            }
+            if (findings.size() == MOST_FAILED_GROUPS) {
+                findings.add(Finding.warning("The remaining groups were not checked.", ""));
+                break;
             }
         }
-        return Diagnosis.groups(reports);
+        findings.addAll(Diagnosis.groups(reports));
+        return findings;
     }
 }

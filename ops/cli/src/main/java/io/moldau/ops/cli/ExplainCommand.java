@@ -108,7 +108,7 @@ final class ExplainCommand {
     /// `moldau explain group`
     @Command(
             name = "group",
-            description = "Why a consumer group does not progress.",
+            description = "Why a group does not make progress.",
             footer = {"", "Examples:", "  moldau explain group billing", "  moldau explain group billing --watch 30"})
     static final class OfGroup extends ClusterCommand {
 

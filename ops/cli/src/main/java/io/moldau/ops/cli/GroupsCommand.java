@@ -27,8 +27,7 @@ import picocli.CommandLine.Parameters;
 /// `moldau groups`: who reads what, and how far each group is.
 @Command(
         name = "groups",
-        description =
-                "Lists and describes consumer and share groups, deletes them, and moves the offsets they stand at.",
+        description = "Lists, describes and deletes groups of every type, and resets their offsets.",
         footer = {
             "",
             "Examples:",
@@ -76,8 +75,10 @@ final class GroupsCommand {
             description = {
                 "Shows members of groups and how far each is in every partition.",
                 "",
-                "LAG counts the records between the committed offset and the end. A partition that is offline has none.",
-                "A share group has committed what comes before the first record that it is not done with."
+                "LAG counts the records between the committed offset and the end; it is unknown for an offline partition."
+                        + " Transaction markers and aborted records are left out if the principal may READ the topic, for a lag of"
+                        + " up to 10,000 and within its first 256 KiB.",
+                "For a share group, COMMITTED is the start offset: its first record that is not acknowledged."
             },
             footer = {"", "Examples:", "  moldau groups describe billing", "  moldau groups describe billing --members"
             })
@@ -95,20 +96,45 @@ final class GroupsCommand {
 
         @Override
         int run(Cluster cluster) {
-            List<GroupReport> reports =
-                    ids.stream().map(id -> report(cluster, id)).toList();
+            List<GroupReport> reports = new ArrayList<>();
+            List<ToolException> failures = new ArrayList<>();
+            for (String id : ids) {
+                try {
+                    reports.add(report(cluster, id));
+                } catch (ToolException e) {
+                    failures.add(e);
+                }
+            }
+            if (!reports.isEmpty()) {
+                print(reports);
+            }
+            if (!failures.isEmpty()) {
+                throw new ToolException(
+                        failures.stream()
+                                .map(ToolException::getMessage)
+                                .distinct()
+                                .collect(Collectors.joining(" ")),
+                        failures.getFirst().remedy());
+            }
+            return DONE;
+        }
+
+        private void print(List<GroupReport> reports) {
             print(
                     Map.of("groups", reports.stream().map(GroupReport::json).toList()),
                     reports.stream()
                             .map(report -> members ? report.membersText() : report.text())
                             .collect(Collectors.joining("\n\n")));
-            return DONE;
         }
     }
 
     static GroupReport report(Cluster cluster, String id) {
-        Group group = cluster.group(id);
-        return GroupReport.of(group, ends(cluster, GroupReport.partitions(group)));
+        return report(cluster, cluster.group(id));
+    }
+
+    static GroupReport report(Cluster cluster, Group group) {
+        Map<TopicPartition, Long> ends = ends(cluster, GroupReport.partitions(group));
+        return GroupReport.of(group, ends, cluster.unread(group.committed(), ends));
     }
 
     private static Map<TopicPartition, Long> ends(Cluster cluster, Set<TopicPartition> partitions) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /// The machine a command runs on, and what is reached from it without a Kafka client.
 public interface Machine {
@@ -30,6 +31,14 @@ public interface Machine {
     /// @param authorization the header that says who asks; empty for nobody
     /// @param client properties of Kafka's client; those for TLS say whom to trust
     Answer get(URI uri, String authorization, Properties client);
+
+    /// Why the listener there does not fit the client's `security.protocol`; null if it does, or if that is not
+    /// certain.
+    @Nullable
+    ToolException mismatch(String host, int port, Properties client);
+
+    /// The home directory in the user's account, for when `HOME` is not set; no absolute path if there is none.
+    String accountHome();
 
     /// The variables of this process.
     Map<String, String> environment();

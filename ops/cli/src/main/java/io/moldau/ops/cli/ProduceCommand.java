@@ -1,10 +1,8 @@
 package io.moldau.ops.cli;
 
 import io.moldau.ops.report.Words;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +33,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes a record from each line of standard input, or of a file, and says how many were acknowledged.",
             "",
-            "Every failure makes the exit status 1."
+            "Bytes are sent unchanged, without the line ending (LF, CRLF or CR) and a leading UTF-8 byte-order mark."
+                    + " UTF-16 and UTF-32 are rejected. Any failure makes the exit status 1."
         },
         footer = {
             "",
@@ -105,13 +104,13 @@ final class ProduceCommand implements Callable<Integer> {
     public Integer call() {
         Properties properties = properties();
         var outcome = new Outcome();
-        try (BufferedReader lines = open();
+        try (InputLines lines = open();
                 Producer<byte[], byte[]> producer = context.clients().producer(properties)) {
             send(lines, producer, outcome);
         } catch (IOException e) {
             throw new ToolException(
                     "The lines cannot be read: " + e.getMessage() + ".",
-                    "Lines must be UTF-8 text. " + outcome.acknowledged() + " records were acknowledged before.");
+                    outcome.acknowledged() + " records were acknowledged before.");
         } catch (KafkaException e) {
             throw Bootstrap.calls(properties, context.machine()).explained("records of topic " + topic, e);
         }
@@ -140,21 +139,21 @@ final class ProduceCommand implements Callable<Integer> {
         return properties;
     }
 
-    private BufferedReader open() throws IOException {
+    private InputLines open() throws IOException {
         Path from = file;
         try {
             InputStream in = from == null ? context.in() : Files.newInputStream(from);
-            return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+            return new InputLines(in);
         } catch (IOException e) {
             throw new ToolException("The file " + from + " cannot be read: " + e + ".", "Name a readable file.");
         }
     }
 
-    private void send(BufferedReader lines, Producer<byte[], byte[]> producer, Outcome outcome) throws IOException {
+    private void send(InputLines lines, Producer<byte[], byte[]> producer, Outcome outcome) throws IOException {
         List<Header> all = new ArrayList<>();
         headers.forEach((name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
         long toldNanos = context.time().nanoseconds();
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        for (String line = lines.next(); line != null; line = lines.next()) {
             if (outcome.firstFailure() != null) {
                 break;
             }
@@ -168,11 +167,11 @@ final class ProduceCommand implements Callable<Integer> {
     }
 
     private ProducerRecord<byte[], byte[]> record(String line, List<Header> all) {
-        String separator = keySeparator;
+        String separator = keySeparator == null ? null : InputLines.encoded(keySeparator);
         int at = separator == null ? -1 : line.indexOf(separator);
-        byte[] key = at < 0 ? null : line.substring(0, at).getBytes(StandardCharsets.UTF_8);
+        byte[] key = at < 0 ? null : InputLines.bytes(line.substring(0, at));
         String value = separator == null || at < 0 ? line : line.substring(at + separator.length());
-        return new ProducerRecord<>(topic, partition, key, value.getBytes(StandardCharsets.UTF_8), all);
+        return new ProducerRecord<>(topic, partition, key, InputLines.bytes(value), all);
     }
 
     /// What became of the records. The client's thread tells, the command's reads.

@@ -34,6 +34,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,6 +129,16 @@ final class ThisMachine implements Machine {
             factory.configure(new AdminClientConfig(client).values());
             return factory.sslContext();
         }
+    }
+
+    @Override
+    public @Nullable ToolException mismatch(String host, int port, Properties client) {
+        return new ListenerProbe(host, port, client, () -> context(client).getSocketFactory()).mismatch();
+    }
+
+    @Override
+    public String accountHome() {
+        return System.getProperty("user.home", "");
     }
 
     @Override

@@ -29,7 +29,15 @@ public final class Tool {
     public static final int REFUSED = 1;
     private static final Pattern ADDRESS = Pattern.compile("([^:/]+)://(?:\\[([^]]+)]|([^:\\[\\]]+)):([0-9]{1,5})");
 
-    private Tool() {}
+    private final Machine machine;
+
+    private Tool(Machine machine) {
+        this.machine = machine;
+    }
+
+    Machine machine() {
+        return machine;
+    }
 
     /// @param words the command and its arguments
     public static void main(String[] words) {
@@ -69,7 +77,8 @@ public final class Tool {
                 .addSubcommand(new TopicsCommand.Describe(context))
                 .addSubcommand(new TopicsCommand.Create(context))
                 .addSubcommand(new TopicsCommand.Alter(context))
-                .addSubcommand(new TopicsCommand.Delete(context));
+                .addSubcommand(new TopicsCommand.Delete(context))
+                .addSubcommand(new DeleteRecordsCommand(context));
         var configs = new CommandLine(new ConfigsCommand())
                 .addSubcommand(new ConfigsCommand.Show(context))
                 .addSubcommand(new ConfigsCommand.Set(context))
@@ -93,7 +102,7 @@ public final class Tool {
                 .addSubcommand(new UsersCommand.Listing(context))
                 .addSubcommand(new UsersCommand.Add(context))
                 .addSubcommand(new UsersCommand.Remove(context));
-        var root = new CommandLine(new Tool())
+        var root = new CommandLine(new Tool(context.machine()))
                 .addSubcommand(topics)
                 .addSubcommand(new ProduceCommand(context))
                 .addSubcommand(new ConsumeCommand(context));
@@ -109,8 +118,13 @@ public final class Tool {
                         .addSubcommand(new UpgradeCommand.Finalize(context)))
                 .addSubcommand(acls)
                 .addSubcommand(users)
+                .addSubcommand(new CommandLine(new QuotasCommand())
+                        .addSubcommand(new QuotasCommand.Listing(context))
+                        .addSubcommand(new QuotasCommand.Set(context))
+                        .addSubcommand(new QuotasCommand.Unset(context)))
                 .addSubcommand(explain)
                 .addSubcommand(new DoctorCommand(context))
+                .addSubcommand(new SupportBundleCommand(context))
                 .addSubcommand(new CheckConfigCommand(context))
                 .addSubcommand(new AdoptCommand(context))
                 .addSubcommand(new StopCommand(context))
@@ -118,6 +132,12 @@ public final class Tool {
                 .addSubcommand(new CommandLine(new DumpCommands.OfMetadata())
                         .addSubcommand(new MetadataDumpCommand(context))
                         .addSubcommand(new MetadataAcceptCommand(context)))
+                .addSubcommand(new CommandLine(new ProfileCommand())
+                        .addSubcommand(new ProfileCommand.Store(context))
+                        .addSubcommand(new ProfileCommand.Use(context))
+                        .addSubcommand(new ProfileCommand.Listing(context))
+                        .addSubcommand(new ProfileCommand.Show(context))
+                        .addSubcommand(new ProfileCommand.Delete(context)))
                 .addSubcommand(new CompletionCommand(context)));
     }
 

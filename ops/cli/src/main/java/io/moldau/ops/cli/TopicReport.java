@@ -1,10 +1,12 @@
 package io.moldau.ops.cli;
 
+import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.ops.cli.Cluster.Setting;
 import io.moldau.ops.report.Picture.Partition;
 import io.moldau.ops.report.Picture.Topic;
 import io.moldau.ops.report.TextTable;
+import io.moldau.ops.report.Words;
 import io.moldau.ops.text.PlainText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +24,12 @@ record TopicReport(
         int replicationFactor,
         int minInsync,
         Map<String, String> settings,
-        List<Partition> partitions) {
+        List<Partition> partitions,
+        TopicUsage usage) {
 
     private static final String OF_THE_TOPIC = "dynamic topic config";
 
-    static TopicReport of(Topic topic, List<Setting> settings) {
+    static TopicReport of(Topic topic, List<Setting> settings, TopicUsage usage) {
         Map<String, String> own = new LinkedHashMap<>();
         settings.stream()
                 .filter(setting -> setting.source().equals(OF_THE_TOPIC))
@@ -38,7 +41,8 @@ record TopicReport(
                 topic.replicationFactor(),
                 minInsync(settings),
                 own,
-                topic.partitions());
+                topic.partitions(),
+                usage);
     }
 
     /// What the settings of a topic say, 1 if they say nothing.
@@ -61,7 +65,8 @@ record TopicReport(
                 settings,
                 partitions.stream()
                         .filter(partition -> !state(partition).equals("ok"))
-                        .toList());
+                        .toList(),
+                usage);
     }
 
     /// In one word, the worst first.
@@ -76,14 +81,18 @@ record TopicReport(
     }
 
     String text() {
-        var table = new TextTable("PARTITION", "LEADER", "REPLICAS", "ISR", "STATE");
+        var table = new TextTable("PARTITION", "LEADER", "REPLICAS", "ISR", "STATE", "START", "END", "SIZE");
         for (Partition partition : partitions) {
+            var id = new TopicPartition(name, partition.id());
             table.row(
                     partition.id(),
                     partition.offline() ? "-" : partition.leader(),
                     ids(partition.replicas()),
                     ids(partition.isr()),
-                    state(partition));
+                    state(partition),
+                    known(usage.starts().getOrDefault(id, -1L)),
+                    known(usage.ends().getOrDefault(id, -1L)),
+                    Words.bytes(usage.size(id)));
         }
         String own = settings.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())
@@ -119,15 +128,19 @@ record TopicReport(
         json.put("offline", partition.offline());
         json.put("underReplicated", partition.underReplicated());
         json.put("underMinIsr", state(partition).equals("UNDER MIN ISR") || partition.offline());
+        var id = new TopicPartition(name, partition.id());
+        json.put("startOffset", usage.starts().getOrDefault(id, -1L));
+        json.put("endOffset", usage.ends().getOrDefault(id, -1L));
+        json.put("sizeInBytes", usage.size(id));
         return json;
     }
 
     /// Many topics, a line each.
-    static String list(List<Topic> topics) {
+    static String list(List<Topic> topics, TopicUsage usage) {
         if (topics.isEmpty()) {
             return "There are no topics.";
         }
-        var table = new TextTable("TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE");
+        var table = new TextTable("TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE", "RECORDS", "SIZE");
         for (Topic topic : topics) {
             table.row(
                     topic.name(),
@@ -136,12 +149,14 @@ record TopicReport(
                     topic.partitions().stream()
                             .filter(Partition::underReplicated)
                             .count(),
-                    topic.partitions().stream().filter(Partition::offline).count());
+                    topic.partitions().stream().filter(Partition::offline).count(),
+                    known(usage.records(topic)),
+                    Words.bytes(usage.size(topic)));
         }
         return table.toString();
     }
 
-    static Map<String, Object> summary(Topic topic) {
+    static Map<String, Object> summary(Topic topic, TopicUsage usage) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", topic.name());
         json.put("id", topic.id().toString());
@@ -154,7 +169,13 @@ record TopicReport(
         json.put(
                 "offlinePartitions",
                 topic.partitions().stream().filter(Partition::offline).count());
+        json.put("records", usage.records(topic));
+        json.put("sizeInBytes", usage.size(topic));
         return json;
+    }
+
+    private static String known(long number) {
+        return number < 0 ? "-" : Long.toString(number);
     }
 
     static String ids(List<Integer> brokers) {

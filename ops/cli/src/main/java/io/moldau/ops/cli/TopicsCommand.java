@@ -65,7 +65,12 @@ final class TopicsCommand {
     /// `moldau topics list`
     @Command(
             name = "list",
-            description = "Lists topics with their size and their health.",
+            description = {
+                "Lists topics with their size, record count and health.",
+                "",
+                "SIZE is that of one replica, and needs DESCRIBE on the cluster. RECORDS is end offsets minus start offsets: an"
+                        + " upper bound for compacted and transactional topics. Both are unknown while a partition is offline."
+            },
             footer = {"", "Examples:", "  moldau topics list", "  moldau topics list --internal --json"})
     static final class Listing extends ClusterCommand {
 
@@ -81,7 +86,14 @@ final class TopicsCommand {
             List<Topic> topics = cluster.topics(cluster.topicNames()).stream()
                     .filter(topic -> internal || !topic.internal())
                     .toList();
-            print(Map.of("topics", topics.stream().map(TopicReport::summary).toList()), TopicReport.list(topics));
+            TopicUsage usage = cluster.usage(topics);
+            print(
+                    Map.of(
+                            "topics",
+                            topics.stream()
+                                    .map(topic -> TopicReport.summary(topic, usage))
+                                    .toList()),
+                    TopicReport.list(topics, usage));
             return DONE;
         }
     }
@@ -90,7 +102,7 @@ final class TopicsCommand {
     @Command(
             name = "describe",
             description = {
-                "Shows the partitions of topics: leader, replicas, in-sync replicas, and which are not well.",
+                "Shows the partitions of topics: leader, replicas, in-sync replicas, offsets, size and health.",
                 "",
                 "The first replica is the preferred leader. ISR are the replicas that have every committed record."
             },
@@ -123,10 +135,11 @@ final class TopicsCommand {
                     : cluster.configs(topics.stream()
                             .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                             .toList());
+            TopicUsage usage = cluster.usage(topics);
             for (Topic topic : topics) {
                 List<Setting> settings =
                         all.getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), List.of());
-                var report = TopicReport.of(topic, settings);
+                var report = TopicReport.of(topic, settings, usage);
                 report = unhealthy ? report.unhealthy() : report;
                 if (!unhealthy || !report.partitions().isEmpty()) {
                     reports.add(report);

@@ -198,7 +198,7 @@ class ExplanationTest {
     void aGroupThatReadsIsWell() {
         topic("orders", sound(0, 1));
         assertThat(whyGroup(group("Stable", List.of(READER), 50, 100), group("Stable", List.of(READER), 60, 100)))
-                .isEqualTo("ok: Group g is well: 1 member, 40 records behind, and it reads on.");
+                .isEqualTo("ok: Group g is healthy: 1 member, lag 40.");
     }
 
     @Test
@@ -214,7 +214,7 @@ class ExplanationTest {
     void aRebalanceIsNamed() {
         topic("orders", sound(0, 1));
         GroupReport now = group("PreparingRebalance", List.of(READER), 100, 100);
-        assertThat(whyGroup(now, now)).contains("handing out partitions (PreparingRebalance)", "max.poll.interval.ms");
+        assertThat(whyGroup(now, now)).contains("rebalancing (PreparingRebalance)", "max.poll.interval.ms");
     }
 
     @Test
@@ -224,14 +224,14 @@ class ExplanationTest {
         assertThat(whyGroup(now, now))
                 .contains("Member m-1 (client at /10.0.0.1) has not moved in orders-0 for 3 s, with 40 records")
                 .contains("moldau consume orders -p 0 -o 60 -n 1")
-                .contains("1 member of 2 have no partition: m-2");
+                .contains("1 of 2 members has no partition: m-2");
     }
 
     @Test
     void aPartitionThatIsNobodysIsNamed() {
         topic("orders", sound(0, 1));
         GroupReport now = group("Stable", List.of(IDLE), 60, 100);
-        assertThat(whyGroup(now, now)).contains("Nobody reads orders-0", "subscribe to topic orders");
+        assertThat(whyGroup(now, now)).contains("orders-0 is assigned to no member", "subscribe to topic orders");
     }
 
     @Test
@@ -239,18 +239,18 @@ class ExplanationTest {
         topic("orders", partition(-1, List.of(3), List.of(3)));
         remove(3);
         GroupReport now = group("Stable", List.of(READER), 60, -1);
-        assertThat(whyGroup(now, now)).contains("Nobody can read orders-0", "because orders-0 is offline", "node.id=3");
+        assertThat(whyGroup(now, now)).contains("orders-0 cannot be read", "because orders-0 is offline", "node.id=3");
     }
 
     @Test
     void offsetsOutsideTheLogAreNamed() {
         topic("orders", sound(0, 1));
         GroupReport lost = group("Stable", List.of(READER), 4, 100);
-        assertThat(whyGroup(lost, lost)).contains("retention took 6 records");
+        assertThat(whyGroup(lost, lost)).contains("6 records were deleted");
         GroupReport past = group("Stable", List.of(READER), 200, 100);
         assertThat(whyGroup(past, past)).contains("past the end, 100", "--to-latest");
         topics.clear();
-        assertThat(whyGroup(past, past)).contains("no such topic any more");
+        assertThat(whyGroup(past, past)).contains("topic no longer exists");
     }
 
     @Test
@@ -327,11 +327,11 @@ class ExplanationTest {
     }
 
     @Test
-    void groupsThatNobodyReadsAreTold() {
+    void idleGroupsAreANoteAndNoWarning() {
         assertThat(Finding.text(Diagnosis.groups(
                         List.of(group("Empty", List.of(), 60, 100), group("Stable", List.of(READER), 60, 100)))))
-                .isEqualTo("warning: Group g has no members, and 40 records to read.\n"
-                        + "  -> Start its consumers, or delete it: 'moldau groups delete g'.");
+                .isEqualTo("note: 1 idle group with unread records: g (lag 40).\n"
+                        + "  -> They have no members. This matters only if their consumers should be running.");
     }
 
     private static Diagnosis.NodeAnswer node(String url, double open, double most, long ahead) {

@@ -30,6 +30,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /// A cluster in memory, which does what it is told and remembers it.
 public class FakeCluster implements Cluster {
@@ -268,5 +269,35 @@ public class FakeCluster implements Cluster {
     @Override
     public void close() {
         told.add("closed");
+    }
+
+    final Map<ClientQuotaEntity, Map<String, Double>> quotas = new HashMap<>();
+    final Map<TopicPartition, Long> sizes = new HashMap<>();
+
+    @Override
+    public Map<TopicPartition, Long> unread(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
+        return Map.of();
+    }
+
+    @Override
+    public TopicUsage usage(List<Topic> topics) {
+        return new TopicUsage(starts, ends, sizes);
+    }
+
+    @Override
+    public void deleteRecords(Map<TopicPartition, Long> starts) {
+        told.add("delete records " + new TreeMap<>(starts));
+    }
+
+    @Override
+    public Map<ClientQuotaEntity, Map<String, Double>> quotas() {
+        return quotas;
+    }
+
+    @Override
+    public void alterQuotas(ClientQuotaEntity entity, Map<String, Double> set, List<String> unset) {
+        Map<String, Double> values = quotas.computeIfAbsent(entity, _ -> new HashMap<>());
+        values.putAll(set);
+        unset.forEach(values::remove);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A machine on which nothing happens but what a test says.
 final class FakeMachine implements Machine {
@@ -99,5 +100,15 @@ final class FakeMachine implements Machine {
     @Override
     public Stopping onStop(Runnable action) {
         return () -> told.add("stopping closed");
+    }
+
+    @Override
+    public @Nullable ToolException mismatch(String host, int port, Properties client) {
+        return null;
+    }
+
+    @Override
+    public String accountHome() {
+        return "";
     }
 }

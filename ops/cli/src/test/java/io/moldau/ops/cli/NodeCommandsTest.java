@@ -52,9 +52,9 @@ class NodeCommandsTest {
         assertThat(typed.out().lines())
                 .containsExactly(
                         "ID  STATE               RACK  LISTENERS             LEADERS  PREFERRED  REPLICAS  LOG SIZE",
-                        " 1  serves, controller     -  PLAINTEXT://one:9092        2          2         2  2.0 KiB",
-                        " 2  serves                 -  host2:9092                  0          0         2  2.0 KiB",
-                        " 3  serves                 -  host3:9092                  0          0         1  -");
+                        " 1  serves, controller     -  PLAINTEXT://one:9092        2          2         2   2.0 KiB",
+                        " 2  serves                 -  host2:9092                  0          0         2   2.0 KiB",
+                        " 3  serves                 -  host3:9092                  0          0         1         -");
     }
 
     @Test
@@ -164,7 +164,7 @@ class NodeCommandsTest {
                 .contains("Broker 3 tells clients to come to host3:9092, where from here the connection is refused")
                 .contains("The node at http://127.0.0.1:9644 is not ready")
                 .contains("may open 1000 files and has 900 open")
-                .contains("Group idle has no members, and 5 records to read");
+                .contains("note: 1 idle group with unread records: idle (lag 5)");
 
         assertThat(typed.run("doctor --json --node http://other:1")).isEqualTo(1);
         assertThat(typed.out()).contains("\"worst\": \"problem\"", "http://other:1 does not answer");
@@ -244,5 +244,26 @@ class NodeCommandsTest {
         assertThat(typed.run("explain group g --watch 7")).isZero();
         assertThat(typed.out()).contains("has not moved in orders-0 for 7 s");
         assertThat(typed.machine.told).containsExactly("pause");
+    }
+
+    @Test
+    void aGroupThatCannotBeDescribedDoesNotEndTheDiagnosis() {
+        var failing = new FakeCluster() {
+            @Override
+            public Group group(String id) {
+                if (id.equals("broken")) {
+                    throw new ToolException("No response.", "Retry.");
+                }
+                return super.group(id);
+            }
+        };
+        var partition = new TopicPartition("t", 0);
+        failing.withTopic("__consumer_offsets", FakeCluster.sound(0, 1)).ends.put(partition, 9L);
+        for (String id : List.of("broken", "idle")) {
+            failing.groups.put(id, new Group(id, "classic", "Empty", "", 1, List.of(), Map.of(partition, 4L)));
+        }
+        var doctor = new Typed(failing);
+        doctor.run("doctor");
+        assertThat(doctor.out()).contains("warning: Group broken could not be described", "idle (lag 5)");
     }
 }

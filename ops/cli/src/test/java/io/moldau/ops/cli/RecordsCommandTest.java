@@ -181,4 +181,12 @@ class RecordsCommandTest {
         assertThat(typed.run("consume orders -p 7")).isEqualTo(1);
         assertThat(typed.error()).contains("[7]", "0 to 0");
     }
+
+    @Test
+    void theIsolationLevelReachesTheConsumer() {
+        var command = new Typed(new FakeCluster());
+        command.run("consume missing -e --isolation read_committed");
+        assertThat(command.client).containsEntry("isolation.level", "read_committed");
+        assertThat(command.run("consume missing --isolation serializable")).isEqualTo(2);
+    }
 }

@@ -10,6 +10,8 @@ import io.moldau.ops.report.Picture.Partition;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicsCommandTest {
 
@@ -28,11 +30,14 @@ class TopicsCommandTest {
 
     @Test
     void theListCountsWhatIsNotWell() {
+        for (int id = 0; id < 4; id++) {
+            measure(id);
+        }
         assertThat(typed.run("topics list")).isZero();
         assertThat(typed.out().lines())
                 .containsExactly(
-                        "TOPIC   PARTITIONS  REPLICAS  UNDER-REPLICATED  OFFLINE",
-                        "orders           4         2                 3        1");
+                        "TOPIC   PARTITIONS  REPLICAS  UNDER-REPLICATED  OFFLINE  RECORDS     SIZE",
+                        "orders           4         2                 3        1       20  8.0 KiB");
 
         typed.run("topics list --internal --json");
         assertThat(typed.out()).contains("\"name\": \"__consumer_offsets\"", "\"internal\": true");
@@ -41,16 +46,17 @@ class TopicsCommandTest {
 
     @Test
     void aDescriptionMarksWhatIsNotWell() {
+        measure(0);
         assertThat(typed.run("topics describe orders")).isZero();
         assertThat(typed.out().lines().skip(1))
                 .containsExactly(
                         "  min.insync.replicas=2",
                         "",
-                        "PARTITION  LEADER  REPLICAS  ISR  STATE",
-                        "        0       1  1,2       1,2  ok",
-                        "        1       2  2,3       2    UNDER MIN ISR",
-                        "        2       -  3,1       3    OFFLINE",
-                        "        3       1  1,2,3     1,2  UNDER-REPLICATED");
+                        "PARTITION  LEADER  REPLICAS  ISR  STATE             START  END     SIZE",
+                        "        0       1  1,2       1,2  ok                   10   15  2.0 KiB",
+                        "        1       2  2,3       2    UNDER MIN ISR         -    -        -",
+                        "        2       -  3,1       3    OFFLINE               -    -        -",
+                        "        3       1  1,2,3     1,2  UNDER-REPLICATED      -    -        -");
 
         typed.run("topics describe --unhealthy");
         assertThat(typed.out()).contains("OFFLINE").doesNotContain("  ok", "__consumer_offsets");
@@ -123,5 +129,43 @@ class TopicsCommandTest {
         assertThat(ReplicaCount.change("t", List.of(partition), List.of(), 1)).containsValue(List.of(3));
         assertThat(ReplicaCount.change("t", List.of(sound(0, 1, 2, 3)), List.of(), 2))
                 .containsValue(List.of(1, 2));
+    }
+
+    private void measure(int id) {
+        var partition = new TopicPartition("orders", id);
+        cluster.starts.put(partition, 10L);
+        cluster.ends.put(partition, 15L);
+        cluster.sizes.put(partition, 2048L);
+    }
+
+    @Test
+    void recordsAreDeletedOnlyAfterConfirmation() {
+        measure(0);
+        measure(1);
+        cluster.byTime.put(new TopicPartition("orders", 0), 12L);
+        cluster.byTime.put(new TopicPartition("orders", 1), -1L);
+        assertThat(typed.run("topics delete-records orders -p 0 -p 1 --before-time -1m"))
+                .isZero();
+        assertThat(typed.out()).contains("would delete 7 records of topic orders", "--execute");
+        assertThat(cluster.told).containsExactly("closed");
+        assertThat(typed.run("topics delete-records orders -p 0 -p 1 --before-time -1m --execute"))
+                .isZero();
+        assertThat(cluster.told).contains("delete records {orders-0=12, orders-1=15}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders --all, orders-1 are unknown",
+        "orders -p 0 --before-offset 16, past the end",
+        "orders -p 0 --before-offset -1, negative",
+        "orders -p 0 --all=false, No records are selected",
+        "orders -p 4 --all, 0 to 3",
+        "__consumer_offsets --all, internal"
+    })
+    void aDoubtfulDeletionOfRecordsIsRefused(String arguments, String reason) {
+        measure(0);
+        assertThat(typed.run("topics delete-records --execute " + arguments)).isEqualTo(1);
+        assertThat(typed.error()).contains(reason);
+        assertThat(cluster.told).allMatch("closed"::equals);
     }
 }

@@ -73,7 +73,16 @@ final class Answers {
             int partitions,
             int replicationFactor,
             int offlinePartitions,
-            int underReplicatedPartitions) {}
+            int underReplicatedPartitions,
+            @Nullable Long sizeInBytes,
+            @Nullable Long records,
+            int unmeasuredPartitions,
+            int readers) {}
+
+    /// A group that has offsets or assignments in a topic.
+    ///
+    /// @param lagRecords in that topic
+    record Reader(String groupId, String kind, String state, int members, long lagRecords) {}
 
     /// @param leftOff partitions behind those that are told
     record Topic(
@@ -84,7 +93,11 @@ final class Answers {
             int replicationFactor,
             int minInsyncReplicas,
             List<Partition> partitions,
-            int leftOff) {}
+            int leftOff,
+            @Nullable Long sizeInBytes,
+            @Nullable Long records,
+            int unmeasuredPartitions,
+            List<Reader> readers) {}
 
     /// @param eligible replicas outside the ISR that may lead nevertheless (KIP-966)
     /// @param startOffset of the first record that is left, as the leader says; null if it does not
@@ -102,7 +115,8 @@ final class Answers {
             boolean underMinIsr,
             @Nullable Long startOffset,
             @Nullable Long endOffset,
-            @Nullable Replica local) {}
+            @Nullable Replica local,
+            @Nullable Long sizeInBytes) {}
 
     record Replica(long logStartOffset, long highWatermark, long logEndOffset, long sizeInBytes, int segments) {}
 
@@ -121,7 +135,10 @@ final class Answers {
             int members,
             int partitions,
             long lagRecords,
-            @Nullable Double lagSeconds) {}
+            @Nullable Double lagSeconds,
+            String kind,
+            boolean readsPartitions,
+            boolean described) {}
 
     /// @param atMs when it was looked at
     record Group(
@@ -135,7 +152,10 @@ final class Answers {
             long lagRecords,
             @Nullable Double lagSeconds,
             List<GroupMember> members,
-            List<GroupPartition> partitions) {}
+            List<GroupPartition> partitions,
+            String kind,
+            boolean readsPartitions,
+            boolean described) {}
 
     record GroupMember(String id, String clientId, String host, int partitions) {}
 

@@ -10,7 +10,9 @@ import io.moldau.ops.state.BrokerCalls;
 import io.moldau.ops.state.ClusterGroups;
 import io.moldau.ops.state.ClusterPicture;
 import io.moldau.ops.state.LeaderReads;
+import io.moldau.ops.state.PartitionUsage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +41,13 @@ final class Api {
     Api(NodeView node, BrokerCalls calls, LiveRates rates, Hazards hazards, String version) {
         NodeView.Broker broker = node.broker();
         var leaders = new LeaderReads(node, calls);
-        var observation = new Observation(node, leaders, hazards, version);
+        var observation = new Observation(node, hazards, version);
         var groups = new GroupAnswers(broker == null ? null : new ClusterGroups(node, broker, calls));
         var why = new WhyAnswers(node, observation, groups, new ClusterPicture(node, calls), leaders);
         var configs = new ConfigAnswers(node);
-        var records = new RecordAnswers(node, leaders);
+        var usage = new PartitionUsage(node, calls, leaders);
+        var topics = new TopicAnswers(node, usage, groups);
+        var records = new RecordAnswers(node, leaders, usage);
         routes.add(READY, Need.NOTHING, asked -> {
                     Answers.Ready ready = observation.ready();
                     return ready.ready() ? ready : new Not(ready);
@@ -66,25 +70,32 @@ final class Api {
                         Need.cluster(AclOperation.DESCRIBE),
                         asked -> why.broker(asked.numberNamed("broker")))
                 .add("/api/v1/topics", Need.NOTHING, asked -> {
-                    asked.only("name", "limit");
+                    asked.only("name", "limit", "sort", "reverse");
                     String part = asked.text("name");
-                    return observation.topics(
+                    return topics.list(
                             part == null ? "" : part,
+                            Objects.requireNonNullElse(asked.text("sort"), "name"),
+                            asked.flag("reverse"),
                             asked.number("limit", USUAL_TOPICS, 1, MOST_TOPICS),
-                            topic -> asked.rights().may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+                            asked.rights());
                 })
                 .add("/api/v1/topics/{topic}", Need.topic(AclOperation.DESCRIBE), asked -> {
                     asked.only("from", "limit");
-                    return observation.topic(
-                            asked.named("topic"),
+                    return topics.one(
+                            observation.existing(asked.named("topic")),
                             asked.number("from", 0, 0, Integer.MAX_VALUE),
-                            asked.number("limit", USUAL_PARTITIONS, 1, MOST_PARTITIONS));
+                            asked.number("limit", USUAL_PARTITIONS, 1, MOST_PARTITIONS),
+                            asked.rights());
                 })
                 .add(
                         "/api/v1/topics/{topic}/configs",
                         Need.topic(AclOperation.DESCRIBE_CONFIGS),
                         asked -> configs.ofTopic(
                                 observation.existing(asked.named("topic")).name()))
+                .add(
+                        "/api/v1/topics/{topic}/records",
+                        Need.topic(AclOperation.READ),
+                        asked -> records.latest(observation.existing(asked.named("topic")), asked))
                 .add(
                         "/api/v1/topics/{topic}/find",
                         Need.topic(AclOperation.READ),

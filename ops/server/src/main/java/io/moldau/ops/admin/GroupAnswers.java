@@ -1,9 +1,13 @@
 package io.moldau.ops.admin;
 
+import io.moldau.broker.request.Rights;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.acl.AclOperation;
+import io.moldau.common.acl.ResourceType;
 import io.moldau.ops.report.GroupReport;
 import io.moldau.ops.state.ClusterGroups;
 import io.moldau.ops.state.GroupLags;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +29,27 @@ final class GroupAnswers {
 
     ClusterGroups.Report report() {
         return groups == null ? NONE : groups.report();
+    }
+
+    /// By topic, the groups that read it and that the caller may describe.
+    Map<String, List<Answers.Reader>> readers(Rights rights) {
+        Map<String, List<Answers.Reader>> readers = new HashMap<>();
+        for (ClusterGroups.Entry entry : report().groups()) {
+            GroupReport.Group group = entry.group();
+            if (rights.may(AclOperation.DESCRIBE, ResourceType.GROUP, group.id())) {
+                Map<String, Long> lags = new HashMap<>();
+                group.members().forEach(member -> member.assigned().forEach(it -> lags.put(it.topic(), 0L)));
+                entry.lags().lags().forEach(lag -> lags.merge(lag.topic(), Math.max(0, lag.records()), Long::sum));
+                lags.forEach((topic, lag) -> readers.computeIfAbsent(topic, _ -> new ArrayList<>())
+                        .add(new Answers.Reader(
+                                group.id(),
+                                group.kind(),
+                                group.state(),
+                                group.members().size(),
+                                lag)));
+            }
+        }
+        return readers;
     }
 
     /// @param shown which of them whoever asks may see
@@ -52,7 +77,10 @@ final class GroupAnswers {
                 group.members().size(),
                 entry.lags().lags().size(),
                 lagRecords(entry.lags()),
-                lagSeconds(entry.lags()));
+                lagSeconds(entry.lags()),
+                group.kind(),
+                group.readsPartitions(),
+                entry.described());
     }
 
     private static long lagRecords(GroupLags.Group group) {
@@ -76,10 +104,9 @@ final class GroupAnswers {
         if (entry == null) {
             throw new Refusal(
                     404,
-                    report.silent().isEmpty()
+                    report.gap().isEmpty()
                             ? "there is no group " + id
-                            : "there is no group " + id + " that a broker tells of; no answer came from "
-                                    + report.silent());
+                            : "group " + id + " was not found, but " + report.gap());
         }
         return entry;
     }
@@ -88,8 +115,7 @@ final class GroupAnswers {
         ClusterGroups.Report report = report();
         ClusterGroups.Entry entry = existing(report, id);
         GroupReport.Group group = entry.group();
-        Map<TopicPartition, String> members = new HashMap<>();
-        group.members().forEach(member -> member.assigned().forEach(partition -> members.put(partition, member.id())));
+        Map<TopicPartition, String> members = GroupReport.owners(group);
         return new Answers.Group(
                 group.id(),
                 group.type(),
@@ -110,7 +136,10 @@ final class GroupAnswers {
                 entry.lags().lags().stream()
                         .sorted(Comparator.comparing(GroupLags.Lag::topic).thenComparing(GroupLags.Lag::partition))
                         .map(lag -> partition(lag, entry, members))
-                        .toList());
+                        .toList(),
+                group.kind(),
+                group.readsPartitions(),
+                entry.described());
     }
 
     private static Answers.GroupPartition partition(

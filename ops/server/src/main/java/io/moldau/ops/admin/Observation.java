@@ -2,23 +2,17 @@ package io.moldau.ops.admin;
 
 import io.moldau.broker.NodeView;
 import io.moldau.broker.config.ClusterKeys;
-import io.moldau.broker.metadata.TopicNames;
-import io.moldau.broker.replica.HostedPartition;
 import io.moldau.common.Errors;
-import io.moldau.common.TopicPartition;
 import io.moldau.common.hazard.Hazards;
-import io.moldau.log.LogView;
 import io.moldau.log.dir.LogRecovery;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.image.BrokerRegistration;
-import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.ops.report.HazardReport;
 import io.moldau.ops.report.QuorumReport;
-import io.moldau.ops.state.LeaderReads;
 import io.moldau.ops.state.Leaders;
 import io.moldau.ops.state.SafeToStop;
 import io.moldau.wire.message.DescribeQuorumRequestData;
@@ -33,10 +27,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +40,14 @@ final class Observation {
     private static final int MANY_TIMES = 3;
 
     private final NodeView node;
-    private final LeaderReads leaders;
+
     private final Hazards hazards;
     private final String version;
 
-    Observation(NodeView node, LeaderReads leaders, Hazards hazards, String version) {
+    Observation(NodeView node, Hazards hazards, String version) {
         this.hazards = hazards;
         this.node = node;
-        this.leaders = leaders;
+
         this.version = version;
     }
 
@@ -187,13 +179,13 @@ final class Observation {
                 underReplicated);
     }
 
-    private static int underReplicated(TopicImage topic) {
+    static int underReplicated(TopicImage topic) {
         return (int) topic.partitions().values().stream()
                 .filter(Observation::isUnderReplicated)
                 .count();
     }
 
-    private static boolean isUnderReplicated(PartitionRegistration partition) {
+    static boolean isUnderReplicated(PartitionRegistration partition) {
         return partition.isr().size()
                 < partition.replicas().size() - partition.addingReplicas().size();
     }
@@ -233,110 +225,12 @@ final class Observation {
                 counts[2]);
     }
 
-    /// @param part of the names of the topics that are wanted
-    /// @param shown which of them whoever asks may see
-    Answers.Topics topics(String part, int limit, Predicate<String> shown) {
-        MetadataImage image = node.image().get();
-        List<TopicImage> matching = image.topics().topics().stream()
-                .filter(topic -> topic.name().contains(part) && shown.test(topic.name()))
-                .toList();
-        return new Answers.Topics(
-                matching.stream()
-                        .limit(limit)
-                        .map(topic -> summary(image, topic))
-                        .toList(),
-                matching.size(),
-                Math.max(0, matching.size() - limit));
-    }
-
-    private static Answers.TopicSummary summary(MetadataImage image, TopicImage topic) {
-        return new Answers.TopicSummary(
-                topic.name(),
-                topic.id().toString(),
-                TopicNames.isInternal(topic.name()),
-                topic.partitions().size(),
-                replicationFactor(topic),
-                Leaders.offline(image.cluster(), topic),
-                underReplicated(topic));
-    }
-
-    private static int replicationFactor(TopicImage topic) {
-        return topic.partitions().values().stream()
-                .mapToInt(partition -> partition.replicas().size())
-                .max()
-                .orElse(0);
-    }
-
-    /// @param from the first partition that is told
-    Answers.Topic topic(String name, int from, int limit) {
-        TopicImage topic = existing(name);
-        ClusterImage cluster = node.image().get().cluster();
-        int minInsync = node.minInsyncReplicas().applyAsInt(name);
-        var some = new TreeMap<>(topic.partitions())
-                .tailMap(from).entrySet().stream().limit(limit).toList();
-        List<TopicPartition> elsewhere = some.stream()
-                .filter(entry -> !Leaders.isOffline(cluster, entry.getValue())
-                        && entry.getValue().leader() != node.config().nodeId())
-                .map(entry -> new TopicPartition(name, entry.getKey()))
-                .toList();
-        Map<TopicPartition, Long> starts = leaders.starts(elsewhere);
-        Map<TopicPartition, Long> ends = leaders.ends(elsewhere);
-        List<Answers.Partition> partitions = new ArrayList<>();
-        for (var entry : some) {
-            PartitionRegistration partition = entry.getValue();
-            var id = new TopicPartition(name, entry.getKey());
-            Answers.Replica local = local(id);
-            int leader = Leaders.serving(cluster, partition);
-            Answers.Replica leading = leader == node.config().nodeId() ? local : null;
-            partitions.add(new Answers.Partition(
-                    entry.getKey(),
-                    leader < 0 ? null : leader,
-                    partition.leaderEpoch(),
-                    partition.replicas(),
-                    partition.isr(),
-                    partition.elr(),
-                    leader < 0,
-                    isUnderReplicated(partition),
-                    partition.isr().size() < minInsync,
-                    leading != null ? Long.valueOf(leading.logStartOffset()) : starts.get(id),
-                    leading != null ? Long.valueOf(leading.highWatermark()) : ends.get(id),
-                    local));
-        }
-        int behind = (int) topic.partitions().keySet().stream()
-                .filter(partition -> partition >= from)
-                .count();
-        return new Answers.Topic(
-                name,
-                topic.id().toString(),
-                TopicNames.isInternal(name),
-                topic.partitions().size(),
-                replicationFactor(topic),
-                minInsync,
-                partitions,
-                behind - partitions.size());
-    }
-
     TopicImage existing(String name) {
         TopicImage topic = node.image().get().topics().topic(name);
         if (topic == null) {
             throw new Refusal(404, "there is no topic " + name);
         }
         return topic;
-    }
-
-    private Answers.@Nullable Replica local(TopicPartition partition) {
-        NodeView.Broker broker = node.broker();
-        if (broker == null || !(broker.partitions().get(partition) instanceof HostedPartition.Online(var replica))) {
-            return null;
-        }
-        long highWatermark = replica.highWatermark();
-        LogView log = replica.log().view();
-        return new Answers.Replica(
-                log.logStartOffset(),
-                highWatermark,
-                log.logEndOffset(),
-                log.sizeInBytes(),
-                replica.log().segmentCount());
     }
 
     /// Null if no leader answers.

@@ -7,6 +7,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.ops.records.Bytes;
+import io.moldau.ops.records.LatestRecords;
 import io.moldau.ops.records.LeaderSource;
 import io.moldau.ops.records.LocalSource;
 import io.moldau.ops.records.RecordPage;
@@ -14,12 +15,17 @@ import io.moldau.ops.records.RecordQuery;
 import io.moldau.ops.records.RecordSearch;
 import io.moldau.ops.records.RecordSource;
 import io.moldau.ops.records.SourceException;
+import io.moldau.ops.records.TextFilter;
 import io.moldau.ops.records.TopicSearch;
 import io.moldau.ops.state.LeaderReads;
 import io.moldau.ops.state.Leaders;
+import io.moldau.ops.state.PartitionUsage;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -37,15 +43,17 @@ final class RecordAnswers {
 
     private final NodeView node;
     private final LeaderReads leaders;
+    private final PartitionUsage usage;
     private final Semaphore searches = new Semaphore(SEARCHES);
 
-    RecordAnswers(NodeView node, LeaderReads leaders) {
+    RecordAnswers(NodeView node, LeaderReads leaders, PartitionUsage usage) {
+        this.usage = usage;
         this.node = node;
         this.leaders = leaders;
     }
 
     RecordPage page(TopicImage topic, Parameters asked) {
-        asked.only("offset", "time", "newest", "key", "keyHex", "limit");
+        asked.only("offset", "time", "newest", "key", "keyHex", "text", "limit");
         int id = asked.numberNamed("partition");
         PartitionRegistration partition = topic.partition(id);
         if (partition == null) {
@@ -61,10 +69,10 @@ final class RecordAnswers {
     }
 
     TopicSearch.Answer find(TopicImage topic, Parameters asked) {
-        asked.only("time", "key", "keyHex", "limit");
+        asked.only("time", "key", "keyHex", "text", "limit");
         RecordQuery query = query(asked);
-        if (query.key() == null) {
-            throw new Refusal(400, "say which key: key=TEXT, or keyHex=BYTES");
+        if (query.key() == null && query.text() == null) {
+            throw new Refusal(400, "give key=TEXT, keyHex=BYTES or text=TEXT");
         }
         Map<Integer, @Nullable RecordSource> sources = new LinkedHashMap<>();
         new TreeSet<>(topic.partitions().keySet())
@@ -77,6 +85,42 @@ final class RecordAnswers {
                                         topic.partitions().get(id))));
         return oneOfFew(() ->
                 TopicSearch.run(topic.name(), sources, topic.partitions().size() - sources.size(), query, node.time()));
+    }
+
+    LatestRecords.Result latest(TopicImage topic, Parameters asked) {
+        asked.only("partition", "key", "keyHex", "text", "limit");
+        RecordQuery query = query(asked);
+        Long only = asked.number("partition", 0, Integer.MAX_VALUE);
+        if (only != null && topic.partition(only.intValue()) == null) {
+            throw new Refusal(404, "topic " + topic.name() + " has no partition " + only);
+        }
+        Set<Integer> ids = only == null ? new TreeSet<>(topic.partitions().keySet()) : Set.of(only.intValue());
+        return oneOfFew(() -> {
+            Map<TopicPartition, PartitionUsage.Offsets> offsets = usage.offsets(topic);
+            List<LatestRecords.Input> inputs = new ArrayList<>();
+            List<Integer> offline = new ArrayList<>();
+            for (int id : ids) {
+                var name = new TopicPartition(topic.name(), id);
+                RecordSource source = source(name, topic.partition(id));
+                PartitionUsage.Offsets range = offsets.get(name);
+                if (source == null || range == null) {
+                    offline.add(id);
+                } else {
+                    inputs.add(new LatestRecords.Input(
+                            id, source, new RecordSource.Bounds(range.startOffset(), range.endOffset())));
+                }
+            }
+            return new LatestRecords(query, node.time(), RecordSearch.BOUNDS).run(topic.name(), inputs, offline);
+        });
+    }
+
+    private static @Nullable TextFilter text(Parameters asked) {
+        String text = asked.text("text");
+        try {
+            return text == null ? null : new TextFilter(text);
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(400, "the search text is invalid: " + e.getMessage());
+        }
     }
 
     /// Null if nobody leads it.
@@ -104,7 +148,7 @@ final class RecordAnswers {
                 : timestamp != null
                         ? new RecordQuery.Start.Since(timestamp)
                         : new RecordQuery.Start.At(offset == null ? 0 : offset);
-        return new RecordQuery(start, key(asked), asked.number("limit", USUAL_RECORDS, 1, MOST_RECORDS));
+        return new RecordQuery(start, key(asked), text(asked), asked.number("limit", USUAL_RECORDS, 1, MOST_RECORDS));
     }
 
     private static @Nullable ByteBuffer key(Parameters asked) {

@@ -9,7 +9,6 @@ import io.moldau.ops.report.Finding;
 import io.moldau.ops.report.GroupReport;
 import io.moldau.ops.report.Picture;
 import io.moldau.ops.report.QuorumReport;
-import io.moldau.ops.report.Words;
 import io.moldau.ops.state.ClusterGroups;
 import io.moldau.ops.state.ClusterPicture;
 import io.moldau.ops.state.LeaderReads;
@@ -70,19 +69,16 @@ final class WhyAnswers {
         findings.addAll(Diagnosis.brokers(picture));
         findings.addAll(Diagnosis.partitions(picture));
         ClusterGroups.Report report = groups.report();
-        findings.addAll(Diagnosis.groups(
-                report.groups().stream().map(ClusterGroups.Entry::report).toList()));
+        findings.addAll(Diagnosis.groups(report.groups().stream()
+                .filter(ClusterGroups.Entry::described)
+                .map(ClusterGroups.Entry::report)
+                .toList()));
         for (int silent : report.silent()) {
             findings.add(Finding.warning(
                     "Broker " + silent + " does not say which groups it coordinates.",
                     "Check that its advertised address can be reached from here, and that the process is not stuck."));
         }
-        if (findings.isEmpty()) {
-            findings.add(Finding.ok("Nothing is wrong with "
-                    + Words.count(picture.brokers().size(), "broker") + " and "
-                    + Words.count(picture.topics().size(), "topic") + "."));
-        }
-        Answers.Findings answer = answer("cluster", findings);
+        Answers.Findings answer = answer("cluster", Diagnosis.concluded(picture, findings));
         last = answer;
         lastNanos = node.time().nanoseconds();
         return answer;
@@ -122,10 +118,16 @@ final class WhyAnswers {
         }
         ClusterGroups.Report report = groups.report();
         ClusterGroups.Entry entry = report.find(id);
+        if (entry == null && !report.gap().isEmpty()) {
+            return answer("group " + id, List.of(Explanation.undescribed(id, report.gap() + ".")));
+        }
         if (entry == null) {
             List<String> others =
                     report.groups().stream().map(it -> it.group().id()).toList();
             return answer("group " + id, List.of(Explanation.noGroup(id, others)));
+        }
+        if (!entry.described()) {
+            return answer("group " + id, List.of(Explanation.undescribed(id, "its coordinator did not return them.")));
         }
         GroupReport now = entry.report();
         Set<String> topics = new TreeSet<>();

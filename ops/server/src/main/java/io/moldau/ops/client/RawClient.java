@@ -35,10 +35,20 @@ public final class RawClient implements AutoCloseable {
 
     /// @param purpose how it calls itself
     public RawClient(InetSocketAddress address, String purpose) throws IOException {
-        this.purpose = purpose;
-        socket = new Socket();
+        this(connected(address), purpose);
+    }
+
+    private static Socket connected(InetSocketAddress address) throws IOException {
+        var socket = new Socket();
         socket.connect(address, CONNECT_TIMEOUT_MS);
         socket.setSoTimeout(ANSWER_TIMEOUT_MS);
+        return socket;
+    }
+
+    /// Takes over a connected socket, with its timeout.
+    public RawClient(Socket socket, String purpose) throws IOException {
+        this.purpose = purpose;
+        this.socket = socket;
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         out = socket.getOutputStream();

@@ -28,6 +28,7 @@ public final class ConsoleFiles {
             Map.entry("api.js", SCRIPT),
             Map.entry("dom.js", SCRIPT),
             Map.entry("format.js", SCRIPT),
+            Map.entry("json.js", SCRIPT),
             Map.entry("plot.js", SCRIPT),
             Map.entry("findings.js", SCRIPT),
             Map.entry("overview.js", SCRIPT),

@@ -30,7 +30,7 @@ public final class RecordSearch {
     private static final int SHOWN_BYTES = 16 << 10;
 
     /// So much is shown in all, about.
-    private static final int ANSWER_BYTES = 4 << 20;
+    static final int ANSWER_BYTES = 4 << 20;
 
     private static final int MOST_HEADERS = 100;
 
@@ -101,7 +101,7 @@ public final class RecordSearch {
                 yield at < 0 ? null : Long.valueOf(at);
             }
             case RecordQuery.Start.Newest() -> {
-                long back = query.key() == null ? query.limit() : bounds.records();
+                long back = query.isFiltered() ? bounds.records() : query.limit();
                 yield Math.max(reach.logStartOffset(), reach.highWatermark() - back);
             }
         };
@@ -141,11 +141,7 @@ public final class RecordSearch {
             return null;
         }
         try {
-            if (batch.compression().cost(batch.payload()).memoryBytes() > LIMITS.maxRecordBytes()) {
-                throw new DecompressionLimitException(
-                        "Decompressing it takes more than the allowed " + LIMITS.maxRecordBytes() + " bytes of memory");
-            }
-            cursor.open(batch, LIMITS);
+            open(batch, cursor);
             while (cursor.next()) {
                 if (cursor.offset() < next) {
                     continue;
@@ -160,7 +156,7 @@ public final class RecordSearch {
                     return Stop.BOUND;
                 }
                 scanned++;
-                boolean wanted = query.key() == null || query.key().equals(cursor.key()) && !batch.isControl();
+                boolean wanted = !query.isFiltered() || (!batch.isControl() && query.matches(cursor));
                 if (wanted) {
                     add(found(batch, cursor.record()));
                 }
@@ -173,17 +169,35 @@ public final class RecordSearch {
         return null;
     }
 
+    /// @throws MalformedMessageException if the batch is corrupt, or needs too much memory
+    static void open(RecordBatch batch, RecordCursor cursor) {
+        if (batch.compression().cost(batch.payload()).memoryBytes() > LIMITS.maxRecordBytes()) {
+            throw new DecompressionLimitException(
+                    "Decompressing it takes more than the allowed " + LIMITS.maxRecordBytes() + " bytes of memory");
+        }
+        cursor.open(batch, LIMITS);
+    }
+
     private void add(Found record) {
         found.add(record);
-        answerBytes += 200 + shown(record.key()) + shown(record.value());
-        record.headers().forEach(header -> answerBytes += header.name().length() + shown(header.value()));
+        answerBytes += shownBytes(record);
+    }
+
+    /// About how much of a response the record takes.
+    static int shownBytes(Found record) {
+        return 200
+                + shown(record.key())
+                + shown(record.value())
+                + record.headers().stream()
+                        .mapToInt(header -> header.name().length() + shown(header.value()))
+                        .sum();
     }
 
     private static int shown(@Nullable Bytes bytes) {
         return bytes == null ? 0 : Math.min(bytes.size(), SHOWN_BYTES);
     }
 
-    private static Found found(RecordBatch batch, Record record) {
+    static Found found(RecordBatch batch, Record record) {
         return new Found(
                 record.offset(),
                 batch.isControl() ? mark(record) : "data",

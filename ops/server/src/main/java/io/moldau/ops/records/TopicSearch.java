@@ -72,7 +72,10 @@ public final class TopicSearch {
             } else {
                 try {
                     RecordPage page = new RecordSearch(
-                                    source, new RecordQuery(query.start(), query.key(), room), time, bounds)
+                                    source,
+                                    new RecordQuery(query.start(), query.key(), query.text(), room),
+                                    time,
+                                    bounds)
                             .run(new TopicPartition(topic, partition), -1);
                     page.records().forEach(record -> hits.add(new Hit(partition, record)));
                     scanned += page.scannedRecords();

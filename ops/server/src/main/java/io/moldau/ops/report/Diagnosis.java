@@ -5,6 +5,7 @@ import io.moldau.ops.report.Picture.Partition;
 import io.moldau.ops.report.Picture.Topic;
 import io.moldau.ops.report.QuorumReport.Member;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,26 +150,36 @@ public final class Diagnosis {
                 : "under-replicated";
     }
 
+    /// Groups without members are normal, so those that have unread records share one note.
     public static List<Finding> groups(List<GroupReport> groups) {
-        List<Finding> findings = new ArrayList<>();
-        int more = 0;
-        for (GroupReport report : groups) {
-            if (report.group().members().isEmpty() && report.lag() > 0) {
-                if (findings.size() == MOST_ALIKE) {
-                    more++;
-                    continue;
-                }
-                findings.add(Finding.warning(
-                        "Group " + report.group().id() + " has no members, and " + Words.count(report.lag(), "record")
-                                + " to read.",
-                        "Start its consumers, or delete it: 'moldau groups delete "
-                                + report.group().id() + "'."));
-            }
+        List<GroupReport> idle = groups.stream()
+                .filter(report ->
+                        report.group().members().isEmpty() && !report.group().storesOffsetsOnly() && report.lag() > 0)
+                .sorted(Comparator.comparingLong(GroupReport::lag).reversed())
+                .toList();
+        if (idle.isEmpty()) {
+            return List.of();
         }
-        if (more > 0) {
-            findings.add(Finding.warning(more + " more groups have no members, and records to read.", ""));
+        return List.of(Finding.note(
+                Words.count(idle.size(), "idle group") + " with unread records: "
+                        + idle.stream()
+                                .limit(MOST_ALIKE)
+                                .map(report -> report.group().id() + " (lag " + report.lag() + ")")
+                                .collect(Collectors.joining(", "))
+                        + (idle.size() > MOST_ALIKE ? " and " + (idle.size() - MOST_ALIKE) + " more." : "."),
+                "They have no members. This matters only if their consumers should be running."));
+    }
+
+    /// The findings, after a line that says so if none of them is a warning or a problem.
+    public static List<Finding> concluded(Picture picture, List<Finding> findings) {
+        if (Finding.worst(findings).compareTo(Finding.Severity.NOTE) > 0) {
+            return findings;
         }
-        return findings;
+        List<Finding> all = new ArrayList<>(findings);
+        all.addFirst(Finding.ok(
+                "Nothing is wrong with " + Words.count(picture.brokers().size(), "broker") + " and "
+                        + Words.count(picture.topics().size(), "topic") + "."));
+        return all;
     }
 
     public static List<Finding> nodes(List<NodeAnswer> nodes) {

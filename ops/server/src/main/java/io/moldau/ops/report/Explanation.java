@@ -2,8 +2,6 @@ package io.moldau.ops.report;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.config.ConfigSchema;
-import io.moldau.ops.report.GroupReport.Group;
-import io.moldau.ops.report.GroupReport.Member;
 import io.moldau.ops.report.GroupReport.Position;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -303,109 +301,14 @@ public final class Explanation {
     /// @param still for how many seconds the group has not moved, for the partitions in which it has not
     public static List<Finding> group(
             Picture picture, GroupReport now, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> still) {
-        List<Finding> findings = new ArrayList<>();
-        Group group = now.group();
-        String name = "Group " + group.id();
-        boolean balancing = group.state().endsWith("Rebalance") || group.state().equals("Assigning");
-        if (group.members().isEmpty() && !balancing) {
-            findings.add(
-                    now.lag() == 0
-                            ? Finding.ok(name + " has no members, and nothing is left to read.")
-                            : Finding.problem(
-                                    name + " does not progress: it has no members, and "
-                                            + Words.count(now.lag(), "record") + " to read.",
-                                    "Start its consumers, with group.id=" + group.id() + "."));
-        } else if (balancing) {
-            findings.add(Finding.warning(
-                    name + " is handing out partitions (" + group.state() + "): nobody reads until every member has"
-                            + " joined again.",
-                    "If it stays so, a member does not poll within max.poll.interval.ms, or members come and go: look"
-                            + " at the consumers' logs."));
-        }
-        for (Position position : now.positions()) {
-            Finding finding = position(picture, now, position, starts, still);
-            if (finding != null) {
-                findings.add(finding);
-            }
-        }
-        List<Member> idle = group.members().stream()
-                .filter(member -> member.assigned().isEmpty())
-                .toList();
-        if (!idle.isEmpty() && !balancing) {
-            findings.add(Finding.note(
-                    Words.count(idle.size(), "member") + " of "
-                            + group.members().size() + " have no partition: "
-                            + idle.stream().map(Member::id).limit(5).collect(Collectors.joining(", ")) + ".",
-                    "There are more members than partitions; more partitions or fewer consumers."));
-        }
-        if (findings.isEmpty()) {
-            findings.add(Finding.ok(name + " is well: "
-                    + Words.count(group.members().size(), "member") + ", " + Words.count(now.lag(), "record")
-                    + " behind" + (now.lag() == 0 ? "." : ", and it reads on.")));
-        }
-        return findings;
+        return GroupExplanation.of(picture, now, starts, still);
     }
 
-    private static @Nullable Finding position(
-            Picture picture,
-            GroupReport now,
-            Position position,
-            Map<TopicPartition, Long> starts,
-            Map<TopicPartition, Long> still) {
-        TopicPartition partition = position.partition();
-        Topic topic = picture.topics().get(partition.topic());
-        if (topic == null) {
-            return Finding.warning(
-                    "The group has an offset of " + partition + ", and there is no such topic any more.",
-                    "It goes by itself after offsets.retention.minutes.");
-        }
-        Finding health = partition(picture, partition, picture.topics().keySet());
-        if (topic.partitions().size() <= partition.partition()
-                || topic.partitions().get(partition.partition()).offline()) {
-            return Finding.problem("Nobody can read " + partition + ".", "").because(List.of(health));
-        }
-        long start = starts.getOrDefault(partition, -1L);
-        if (position.committed() >= 0 && start > position.committed()) {
-            return Finding.warning(
-                    "In " + partition + " the group stands at " + position.committed()
-                            + ", before the first record that"
-                            + " is left, " + start + ": retention took " + (start - position.committed())
-                            + " records it had not read.",
-                    "Read faster, or keep records longer (retention.ms, retention.bytes of topic " + partition.topic()
-                            + "). auto.offset.reset of the consumers says where they go on.");
-        }
-        if (position.end() >= 0 && position.committed() > position.end()) {
-            return Finding.problem(
-                    "In " + partition + " the group stands at " + position.committed() + ", past the end, "
-                            + position.end() + ": the topic was made anew, or lost records.",
-                    "'moldau groups reset-offsets " + now.group().id() + " --topic " + partition.topic()
-                            + " --to-latest --execute', with the consumers stopped.");
-        }
-        if (position.lag() <= 0 || now.group().members().isEmpty()) {
-            return null;
-        }
-        if (position.member().equals("-")) {
-            return Finding.problem(
-                    "Nobody reads " + partition + ", though the group has " + Words.count(position.lag(), "record")
-                            + " to read there: it is no member's.",
-                    "Do the members subscribe to topic " + partition.topic() + "?");
-        }
-        Long seconds = still.get(partition);
-        if (seconds == null) {
-            return null;
-        }
-        String host = now.group().members().stream()
-                .filter(member -> member.id().equals(position.member()))
-                .map(member -> member.clientId() + " at " + member.host())
-                .findFirst()
-                .orElse("unknown");
+    /// @param reason why the coordinator did not describe it
+    public static Finding undescribed(String id, String reason) {
         return Finding.warning(
-                "Member " + position.member() + " (" + host + ") has not moved in " + partition + " for " + seconds
-                        + " s, with " + Words.count(position.lag(), "record") + " to read.",
-                "It may commit rarely (auto.commit.interval.ms; looking longer tells), work on one record for long, or"
-                        + " fail at the record at offset " + position.committed() + ": 'moldau consume "
-                        + partition.topic() + " -p " + partition.partition() + " -o " + position.committed()
-                        + " -n 1' shows it.");
+                "Group " + id + " could not be described, so its members and lag are unknown: " + reason,
+                "Try again with 'moldau groups describe " + id + "'.");
     }
 
     // ---- A broker.

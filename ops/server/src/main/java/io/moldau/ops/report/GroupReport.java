@@ -2,6 +2,7 @@ package io.moldau.ops.report;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.ops.text.PlainText;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ public record GroupReport(Group group, List<Position> positions) {
 
     /// @param coordinator -1 if it is not known
     /// @param committed the next offset to read
+    /// @param protocol of a classic group: `consumer`, `connect` and so on; empty if it only stores offsets
+    /// @param shareLags of a share group, as its coordinator counts them
     public record Group(
             String id,
             String type,
@@ -21,40 +24,84 @@ public record GroupReport(Group group, List<Position> positions) {
             String assignor,
             int coordinator,
             List<Member> members,
-            Map<TopicPartition, Long> committed) {}
+            Map<TopicPartition, Long> committed,
+            String protocol,
+            Map<TopicPartition, Long> shareLags) {
+
+        /// A group of consumers.
+        public Group(
+                String id,
+                String type,
+                String state,
+                String assignor,
+                int coordinator,
+                List<Member> members,
+                Map<TopicPartition, Long> committed) {
+            this(id, type, state, assignor, coordinator, members, committed, "consumer", Map.of());
+        }
+
+        public boolean storesOffsetsOnly() {
+            return type.equals("classic") && protocol.isEmpty();
+        }
+
+        /// False for groups such as Kafka Connect's, whose members divide other work among themselves.
+        public boolean readsPartitions() {
+            return GroupReport.readsPartitions(type, protocol);
+        }
+
+        /// What it is, for people.
+        public String kind() {
+            if (readsPartitions()) {
+                return storesOffsetsOnly() ? "offsets only" : type;
+            }
+            return protocol.equals("connect") ? "Kafka Connect" : "protocol " + protocol;
+        }
+    }
+
+    public static boolean readsPartitions(String type, String protocol) {
+        return type.equals("share") || type.equals("streams") || protocol.isEmpty() || protocol.equals("consumer");
+    }
 
     public record Member(String id, String clientId, String host, Set<TopicPartition> assigned) {}
 
     /// @param committed -1 if nothing is
     /// @param end -1 if it is not known
-    /// @param member whose partition it is, `-` if nobody's
-    public record Position(TopicPartition partition, long committed, long end, String member) {
-
-        /// -1 if it is not known.
-        public long lag() {
-            return committed < 0 || end < 0 ? -1 : Math.max(0, end - committed);
-        }
-    }
+    /// @param member whose partition it is, `-` if nobody's; in a share group several, separated by commas
+    /// @param lag -1 if it is not known
+    public record Position(TopicPartition partition, long committed, long end, String member, long lag) {}
 
     /// @param ends as far as they are known
     public static GroupReport of(Group group, Map<TopicPartition, Long> ends) {
+        return of(group, ends, Map.of());
+    }
+
+    /// @param unread the lag where it is known to be less than the distance to the end, because of transaction markers
+    ///     or aborted records
+    public static GroupReport of(Group group, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> unread) {
+        Map<TopicPartition, String> owners = owners(group);
         return new GroupReport(
                 group,
                 partitions(group).stream()
-                        .map(partition -> new Position(
-                                partition,
-                                group.committed().getOrDefault(partition, -1L),
-                                ends.getOrDefault(partition, -1L),
-                                owner(group.members(), partition)))
+                        .map(partition -> {
+                            long committed = group.committed().getOrDefault(partition, -1L);
+                            long end = ends.getOrDefault(partition, -1L);
+                            long most = Math.min(
+                                    unread.getOrDefault(partition, Long.MAX_VALUE),
+                                    group.shareLags().getOrDefault(partition, Long.MAX_VALUE));
+                            long lag = committed < 0 || end < 0 ? -1 : Math.max(0, Math.min(end - committed, most));
+                            return new Position(partition, committed, end, owners.getOrDefault(partition, "-"), lag);
+                        })
                         .toList());
     }
 
-    private static String owner(List<Member> members, TopicPartition partition) {
-        return members.stream()
-                .filter(member -> member.assigned().contains(partition))
-                .map(Member::id)
-                .findFirst()
-                .orElse("-");
+    /// The ids of the members that each partition is assigned to, separated by commas.
+    public static Map<TopicPartition, String> owners(Group group) {
+        Map<TopicPartition, String> owners = new HashMap<>();
+        for (Member member : group.members()) {
+            member.assigned()
+                    .forEach(partition -> owners.merge(partition, member.id(), (one, other) -> one + "," + other));
+        }
+        return owners;
     }
 
     /// What the group has committed or reads, in order.
@@ -72,6 +119,9 @@ public record GroupReport(Group group, List<Position> positions) {
     }
 
     public String text() {
+        if (!group.readsPartitions() && positions.isEmpty()) {
+            return membersText();
+        }
         var table = new TextTable("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER");
         for (Position position : positions) {
             table.row(
@@ -103,15 +153,15 @@ public record GroupReport(Group group, List<Position> positions) {
     }
 
     private String head() {
-        return "group %s, %s, state %s%s, coordinator %s, members %d, lag %d\n\n"
+        return "group %s, %s, state %s%s, coordinator %s, members %d%s\n\n"
                 .formatted(
                         PlainText.line(group.id()),
-                        PlainText.line(group.type()),
+                        PlainText.line(group.kind()),
                         group.state(),
                         group.assignor().isEmpty() ? "" : ", assignor " + PlainText.line(group.assignor()),
                         group.coordinator() < 0 ? "unknown" : group.coordinator(),
                         group.members().size(),
-                        lag());
+                        group.readsPartitions() ? ", lag " + lag() : "");
     }
 
     private static String known(long number) {
@@ -122,6 +172,7 @@ public record GroupReport(Group group, List<Position> positions) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("group", group.id());
         json.put("type", group.type());
+        json.put("protocol", group.protocol());
         json.put("state", group.state());
         json.put("assignor", group.assignor());
         json.put("coordinator", group.coordinator());

@@ -45,7 +45,7 @@ public final class TextTable {
     }
 
     private static boolean isNumber(String cell) {
-        return cell.equals("-") || cell.matches("\\d*(\\.\\d+)?");
+        return cell.equals("-") || cell.matches("\\d*(\\.\\d+)?( (B|[KMGTP]iB))?");
     }
 
     private static String line(List<String> cells, int[] widths, boolean[] right) {

@@ -3,6 +3,7 @@ package io.moldau.ops.report;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Numbers, sizes and times as people read them. Functions.
 public final class Words {
@@ -28,6 +29,11 @@ public final class Words {
     /// `1 record`, `2 records`.
     public static String count(long number, String one) {
         return number + " " + (number == 1 ? one : one + "s");
+    }
+
+    /// A message without its full stop, to be continued.
+    public static String clause(@Nullable String message) {
+        return String.valueOf(message).replaceFirst("\\.$", "");
     }
 
     public static String instant(long ms) {

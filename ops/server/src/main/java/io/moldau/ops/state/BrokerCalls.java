@@ -11,15 +11,21 @@ import io.moldau.common.Errors;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.wire.protocol.Message;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Asks brokers in Kafka's protocol, as a client would, on the listener they use among themselves. What does not answer
 /// within a second has no answer. Thread-safe; there is one connection to each broker, made when it is first asked.
 public final class BrokerCalls implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerCalls.class);
 
     private static final int TIMEOUT_MS = 1_000;
 
@@ -50,6 +56,26 @@ public final class BrokerCalls implements AutoCloseable {
     @Nullable
     PeerResponse ask(int broker, short version, Message request) {
         return await(send(broker, version, request));
+    }
+
+    /// Asks without waiting, and takes the entries out of a response that holds no records. There are none if no
+    /// response comes in time.
+    <T> CompletableFuture<List<T>> entries(
+            int broker, short version, Message request, Function<PeerResponse, List<T>> entries) {
+        CompletableFuture<PeerResponse> sent = send(broker, version, request);
+        if (sent == null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return sent.thenApply(response -> {
+                    try (response) {
+                        return entries.apply(response);
+                    }
+                })
+                .exceptionally(failure -> {
+                    LOG.debug("no response broker={}", broker, failure);
+                    return List.of();
+                })
+                .completeOnTimeout(List.of(), WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     /// For the records and offsets of partitions, on the same connections.

@@ -2,35 +2,17 @@ package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
 import io.moldau.broker.coordinator.group.GroupCensus;
-import io.moldau.broker.peer.PeerResponse;
-import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.ops.report.GroupReport;
-import io.moldau.ops.report.GroupReport.Member;
-import io.moldau.wire.message.ConsumerProtocolAssignment;
-import io.moldau.wire.message.DescribeGroupsRequestData;
-import io.moldau.wire.message.DescribeGroupsResponseData;
-import io.moldau.wire.message.DescribeGroupsResponseData.DescribedGroup;
-import io.moldau.wire.message.DescribeGroupsResponseData.DescribedGroupMember;
-import io.moldau.wire.message.ListGroupsRequestData;
-import io.moldau.wire.message.ListGroupsResponseData;
-import io.moldau.wire.message.ListGroupsResponseData.ListedGroup;
-import io.moldau.wire.message.OffsetFetchRequestData;
-import io.moldau.wire.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import io.moldau.wire.message.OffsetFetchResponseData;
-import io.moldau.wire.protocol.ByteBufferReadable;
-import io.moldau.wire.protocol.MalformedMessageException;
-import java.nio.ByteBuffer;
+import io.moldau.ops.state.GroupCalls.Coordinated;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -40,33 +22,26 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterGroups {
 
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LOCAL_SECONDS = 2;
-
-    private static final int MOST_GROUPS = 1_000;
-    private static final int MOST_OFFSETS = 20_000;
-
-    private static final short LIST_VERSION = 5;
-    private static final short DESCRIBE_VERSION = 5;
-
-    /// The first that has several groups, and the last that names topics by name.
-    private static final short OFFSETS_VERSION = 8;
-
-    private static final long UNKNOWN = -1;
 
     /// A group as its coordinator knows it, and how far it is behind.
     ///
     /// @param still for how many seconds, as far as anybody has looked, it has stood where it stands; by partition
-    public record Entry(GroupReport.Group group, GroupLags.Group lags, Map<TopicPartition, Long> still) {
+    /// @param described false if the coordinator listed it, but did not return its members or offsets
+    public record Entry(
+            GroupReport.Group group, GroupLags.Group lags, Map<TopicPartition, Long> still, boolean described) {
 
         /// The same as a report.
         public GroupReport report() {
             Map<TopicPartition, Long> ends = new HashMap<>();
+            Map<TopicPartition, Long> unread = new HashMap<>();
             for (GroupLags.Lag lag : lags.lags()) {
                 if (lag.isKnown()) {
-                    ends.put(new TopicPartition(lag.topic(), lag.partition()), lag.endOffset());
+                    var partition = new TopicPartition(lag.topic(), lag.partition());
+                    ends.put(partition, lag.endOffset());
+                    unread.put(partition, lag.records());
                 }
             }
-            return GroupReport.of(group, ends);
+            return GroupReport.of(group, ends, unread);
         }
     }
 
@@ -78,6 +53,17 @@ public final class ClusterGroups {
     /// @param silent brokers that serve and did not answer
     public record Report(long atMs, List<Entry> groups, int leftOff, int loadingShards, List<Integer> silent) {
 
+        /// Why groups may be missing; empty if none is.
+        public String gap() {
+            if (!silent.isEmpty()) {
+                return "brokers " + silent + " did not list their groups";
+            }
+            if (loadingShards > 0) {
+                return "this node's coordinator is still loading";
+            }
+            return leftOff > 0 ? "a node shows at most " + GroupCalls.MOST_GROUPS + " groups" : "";
+        }
+
         public @Nullable Entry find(String id) {
             return groups.stream()
                     .filter(entry -> entry.group().id().equals(id))
@@ -85,10 +71,6 @@ public final class ClusterGroups {
                     .orElse(null);
         }
     }
-
-    /// What one broker coordinates.
-    private record Coordinated(
-            int broker, List<ListedGroup> listed, Map<String, DescribedGroup> described, GroupCensus census) {}
 
     /// Where a group stands, and since when it was seen there.
     private record Stand(long offset, long sinceNanos) {}
@@ -121,14 +103,12 @@ public final class ClusterGroups {
         List<Coordinated> all = new ArrayList<>();
         List<Integer> silent = new ArrayList<>();
         for (BrokerRegistration other : node.image().get().cluster().brokers()) {
-            if (other.id() == node.config().nodeId()) {
-                all.add(here(other.id()));
-            } else if (!other.fenced()) {
-                Coordinated there = there(other.id());
-                if (there == null) {
+            if (other.id() == node.config().nodeId() || !other.fenced()) {
+                Coordinated one = new GroupCalls(node, broker, calls, other.id()).ask();
+                if (one == null) {
                     silent.add(other.id());
                 } else {
-                    all.add(there);
+                    all.add(one);
                 }
             }
         }
@@ -138,121 +118,36 @@ public final class ClusterGroups {
         return report;
     }
 
-    private Coordinated here(int id) {
-        var listed = new CompletableFuture<ListGroupsResponseData>();
-        broker.groups().list(Set.of(), Set.of(), listed::complete);
-        var census = new CompletableFuture<GroupCensus>();
-        broker.groups().census(MOST_GROUPS, MOST_OFFSETS, census::complete);
-        List<ListedGroup> groups = within(listed, new ListGroupsResponseData()).groups();
-        var described = new CompletableFuture<List<DescribedGroup>>();
-        broker.groups().describe(some(groups), false, described::complete);
-        return new Coordinated(
-                id, groups, byId(within(described, List.of())), within(census, new GroupCensus(List.of(), 0, 0, 0)));
-    }
-
-    private static <T> T within(CompletableFuture<T> answer, T otherwise) {
-        return answer.completeOnTimeout(otherwise, LOCAL_SECONDS, TimeUnit.SECONDS)
-                .join();
-    }
-
-    private static List<String> some(List<ListedGroup> groups) {
-        return groups.stream().map(ListedGroup::groupId).limit(MOST_GROUPS).toList();
-    }
-
-    private static Map<String, DescribedGroup> byId(List<DescribedGroup> groups) {
-        Map<String, DescribedGroup> byId = new HashMap<>();
-        groups.forEach(group -> byId.put(group.groupId(), group));
-        return byId;
-    }
-
-    private @Nullable Coordinated there(int id) {
-        List<ListedGroup> listed;
-        try (PeerResponse response = calls.ask(id, LIST_VERSION, new ListGroupsRequestData())) {
-            if (response == null) {
-                return null;
-            }
-            listed = response.as(ListGroupsResponseData.class).groups();
-        }
-        List<String> ids = some(listed);
-        if (ids.isEmpty()) {
-            return new Coordinated(id, List.of(), Map.of(), new GroupCensus(List.of(), 0, 0, 0));
-        }
-        var describing = calls.send(id, DESCRIBE_VERSION, new DescribeGroupsRequestData().setGroups(ids));
-        var fetching = calls.send(
-                id,
-                OFFSETS_VERSION,
-                new OffsetFetchRequestData()
-                        .setGroups(ids.stream()
-                                .map(group -> new OffsetFetchRequestGroup()
-                                        .setGroupId(group)
-                                        .setTopics(null))
-                                .toList()));
-        try (PeerResponse described = BrokerCalls.await(describing);
-                PeerResponse offsets = BrokerCalls.await(fetching)) {
-            if (described == null || offsets == null) {
-                return null;
-            }
-            var groups = byId(described.as(DescribeGroupsResponseData.class).groups());
-            return new Coordinated(
-                    id, listed, groups, census(listed, groups, offsets.as(OffsetFetchResponseData.class)));
-        }
-    }
-
-    /// The same as a coordinator in this process gives, but for the times of commits.
-    private static GroupCensus census(
-            List<ListedGroup> listed, Map<String, DescribedGroup> described, OffsetFetchResponseData fetched) {
-        Map<String, List<GroupCensus.Offset>> offsets = new HashMap<>();
-        for (var group : fetched.groups()) {
-            List<GroupCensus.Offset> of = offsets.computeIfAbsent(group.groupId(), id -> new ArrayList<>());
-            group.topics()
-                    .forEach(topic -> topic.partitions().stream()
-                            .filter(it -> it.errorCode() == Errors.NONE.code() && it.committedOffset() >= 0)
-                            .forEach(it -> of.add(new GroupCensus.Offset(
-                                    topic.name(), it.partitionIndex(), it.committedOffset(), UNKNOWN, it.metadata()))));
-        }
-        List<GroupCensus.Group> groups = listed.stream()
-                .limit(MOST_GROUPS)
-                .map(group -> new GroupCensus.Group(
-                        group.groupId(),
-                        group.groupType(),
-                        group.groupState(),
-                        group.protocolType(),
-                        described
-                                .getOrDefault(group.groupId(), new DescribedGroup())
-                                .members()
-                                .size(),
-                        offsets.getOrDefault(group.groupId(), List.of())))
-                .toList();
-        return new GroupCensus(groups, 0, 0, 0);
-    }
-
     private Report together(long atMs, List<Coordinated> all, List<Integer> silent) {
         int total = 0;
         int loading = 0;
         List<GroupCensus.Group> some = new ArrayList<>();
         Map<String, Coordinated> coordinators = new HashMap<>();
-        Map<String, ListedGroup> listed = new HashMap<>();
+
         for (Coordinated one : all) {
-            total += one.listed().size();
+            total += one.census().groups().size() + one.census().groupsLeftOff();
             loading += one.census().loadingShards();
-            one.listed().forEach(group -> listed.put(group.groupId(), group));
-            one.census().groups().stream().limit(MOST_GROUPS - some.size()).forEach(group -> {
-                // While a coordinator moves two brokers may tell of a group.
-                if (coordinators.putIfAbsent(group.groupId(), one) == null) {
-                    some.add(group);
-                }
-            });
+
+            one.census().groups().stream()
+                    .limit(GroupCalls.MOST_GROUPS - some.size())
+                    .forEach(group -> {
+                        // While a coordinator moves two brokers may tell of a group.
+                        if (coordinators.putIfAbsent(group.groupId(), one) == null) {
+                            some.add(group);
+                        }
+                    });
         }
         List<Entry> entries = new ArrayList<>();
         Map<String, Map<TopicPartition, Stand>> seen = new HashMap<>();
         // All at once: leaders are asked once, and what was read is known the next time.
-        for (GroupLags.Group lags : reader.groups(atMs, new GroupCensus(some, 0, 0, 0))) {
-            Coordinated one = coordinators.get(lags.groupId());
-            if (one != null) {
-                GroupReport.Group group =
-                        group(lags, listed.get(lags.groupId()), one.described().get(lags.groupId()), one.broker());
-                entries.add(new Entry(group, lags, still(group, seen)));
-            }
+        List<GroupLags.Group> read = reader.groups(atMs, new GroupCensus(some, 0, 0, 0));
+        for (int i = 0; i < some.size(); i++) {
+            GroupCensus.Group listed = some.get(i);
+            Coordinated one = Objects.requireNonNull(coordinators.get(listed.groupId()));
+            GroupLags.Group lags = withShareLags(read.get(i), one.shareLags().getOrDefault(listed.groupId(), Map.of()));
+            GroupDescription described = one.described().get(listed.groupId());
+            GroupReport.Group group = group(listed, described, one.broker());
+            entries.add(new Entry(group, lags, still(group, seen), described != null));
         }
         stands = seen;
         entries.sort(Comparator.comparing(entry -> entry.group().id()));
@@ -275,45 +170,42 @@ public final class ClusterGroups {
         return Map.copyOf(still);
     }
 
+    /// A share group may have acknowledged records behind its start offset.
+    private static GroupLags.Group withShareLags(GroupLags.Group group, Map<TopicPartition, Long> shareLags) {
+        if (shareLags.isEmpty()) {
+            return group;
+        }
+        List<GroupLags.Lag> lags = group.lags().stream()
+                .map(lag -> {
+                    long records = Math.min(
+                            lag.records(),
+                            shareLags.getOrDefault(new TopicPartition(lag.topic(), lag.partition()), Long.MAX_VALUE));
+                    return new GroupLags.Lag(
+                            lag.topic(),
+                            lag.partition(),
+                            lag.offset(),
+                            lag.committedMs(),
+                            lag.endOffset(),
+                            records,
+                            records == 0 ? 0 : lag.seconds());
+                })
+                .toList();
+        return new GroupLags.Group(group.groupId(), group.state(), group.protocolType(), group.members(), lags);
+    }
+
     private static GroupReport.Group group(
-            GroupLags.Group lags, @Nullable ListedGroup listed, @Nullable DescribedGroup described, int coordinator) {
+            GroupCensus.Group listed, @Nullable GroupDescription described, int coordinator) {
         Map<TopicPartition, Long> committed = new HashMap<>();
-        lags.lags().forEach(lag -> committed.put(new TopicPartition(lag.topic(), lag.partition()), lag.offset()));
+        listed.offsets().forEach(it -> committed.put(new TopicPartition(it.topic(), it.partition()), it.offset()));
         return new GroupReport.Group(
-                lags.groupId(),
-                listed == null ? "" : listed.groupType(),
-                described == null || described.groupState().isEmpty() ? lags.state() : described.groupState(),
-                described == null ? "" : described.protocolData(),
+                listed.groupId(),
+                listed.type(),
+                described == null ? listed.state() : described.state(),
+                described == null ? "" : described.assignor(),
                 coordinator,
-                described == null
-                        ? List.of()
-                        : described.members().stream()
-                                .map(ClusterGroups::member)
-                                .sorted(Comparator.comparing(Member::id))
-                                .toList(),
-                committed);
-    }
-
-    private static Member member(DescribedGroupMember member) {
-        return new Member(
-                member.memberId(), member.clientId(), member.clientHost(), assigned(member.memberAssignment()));
-    }
-
-    /// Empty also for a member that uses this place for something of its own.
-    private static Set<TopicPartition> assigned(byte[] assignment) {
-        if (assignment.length < Short.BYTES) {
-            return Set.of();
-        }
-        var in = new ByteBufferReadable(ByteBuffer.wrap(assignment));
-        try {
-            int version = Math.min(in.readShort(), ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION);
-            Set<TopicPartition> assigned = new HashSet<>();
-            for (var topic : new ConsumerProtocolAssignment(in, (short) version).assignedPartitions()) {
-                topic.partitions().forEach(partition -> assigned.add(new TopicPartition(topic.topic(), partition)));
-            }
-            return assigned;
-        } catch (MalformedMessageException e) {
-            return Set.of();
-        }
+                described == null ? List.of() : described.members(),
+                committed,
+                listed.protocolType(),
+                Map.of());
     }
 }

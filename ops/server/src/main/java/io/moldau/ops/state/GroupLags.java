@@ -20,7 +20,7 @@ public final class GroupLags {
     /// @param offset the next one it will read
     /// @param committedMs when it said so
     /// @param endOffset the high watermark; -1 if no leader answers and there is no replica here
-    /// @param records between the two; -1 if not known
+    /// @param records between the two, without those that [Backlog] skips; -1 if not known
     /// @param seconds the age of the oldest unread record, 0 if there is none; -1 if not known
     public record Lag(
             String topic, int partition, long offset, long committedMs, long endOffset, long records, double seconds) {

@@ -7,12 +7,19 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.LogSlice;
+import io.moldau.log.ReadOutcome;
 import io.moldau.log.storage.StorageException;
 import io.moldau.ops.state.GroupLags.Group;
 import io.moldau.ops.state.GroupLags.Lag;
+import io.moldau.wire.protocol.MalformedMessageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,8 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The end of a partition is its leader's high watermark. A follower's is behind it, so where this node does not lead
 /// the leader is asked; only if it does not answer, a replica here says up to where records were committed for sure.
-/// The age of the oldest unread record is read from the log, once for each position a group stands at. For one thread
-/// at a time.
+/// The [Backlog] and the age of the oldest unread record are read from the log, once for each position a group stands
+/// at. For one thread at a time.
 final class LagReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LagReader.class);
@@ -36,32 +43,46 @@ final class LagReader {
     /// Look-ups at leaders for one report: one after the other.
     private static final int MOST_ASKED = 100;
 
+    /// Bytes of transactional batches that one report scans.
+    private static final int MOST_SCANNED_BYTES = 16 << 20;
+
     private static final long UNKNOWN = -1;
 
     /// Where a group stands in a log.
     private record Place(Uuid topicId, TopicPartition partition, long offset) {}
 
+    /// A group's position in a partition that has offsets behind it.
+    ///
+    /// @param replica null if the log here does not reach that far
+    private record Behind(Place place, @Nullable Partition replica, long end) {}
+
+    /// What lies behind a place.
+    ///
+    /// @param skipped offsets that are no lag
+    /// @param timestamp of the oldest unread record, -1 if there is none or it is not known
+    /// @param validUpTo the highest log end for which this holds
+    private record Unread(long skipped, long timestamp, long validUpTo) {}
+
+    private static final Unread NOT_READ = new Unread(0, UNKNOWN, UNKNOWN);
+
     private final NodeView.Broker broker;
     private final LeaderReads leaders;
 
-    private Map<Place, Long> timestamps = new HashMap<>();
+    private Map<Place, Unread> known = new HashMap<>();
 
     LagReader(NodeView.Broker broker, LeaderReads leaders) {
         this.broker = broker;
         this.leaders = leaders;
     }
 
-    /// What one evaluation goes by.
-    private static final class Look {
-        final long atMs;
-        final Map<TopicPartition, Long> endsElsewhere;
-        final Map<Place, Long> known = new HashMap<>();
+    /// What one report may still read.
+    private static final class Budget {
         int lookups = MOST_LOOKUPS;
         int asked = MOST_ASKED;
+        long bytes = MOST_SCANNED_BYTES;
 
-        Look(long atMs, Map<TopicPartition, Long> endsElsewhere) {
-            this.atMs = atMs;
-            this.endsElsewhere = endsElsewhere;
+        boolean take(boolean local) {
+            return (local ? lookups-- : asked--) > 0;
         }
     }
 
@@ -69,95 +90,179 @@ final class LagReader {
     ///
     /// @param atMs when the look began, by the wall clock; ages are as of then
     List<Group> groups(long atMs, GroupCensus census) {
-        Look look = new Look(atMs, endsElsewhere(census));
-        List<Group> groups = new ArrayList<>(census.groups().size());
-        for (GroupCensus.Group group : census.groups()) {
-            List<Lag> lags = new ArrayList<>(group.offsets().size());
-            for (GroupCensus.Offset offset : group.offsets()) {
-                lags.add(lag(offset, look));
-            }
-            groups.add(new Group(
-                    group.groupId(), group.state(), group.protocolType(), group.members(), List.copyOf(lags)));
-        }
-        timestamps = look.known;
-        return List.copyOf(groups);
-    }
-
-    private Map<TopicPartition, Long> endsElsewhere(GroupCensus census) {
-        Set<TopicPartition> elsewhere = new HashSet<>();
+        Map<TopicPartition, Long> ends = ends(census);
+        Map<GroupCensus.Offset, Behind> behind = new LinkedHashMap<>();
         for (GroupCensus.Group group : census.groups()) {
             for (GroupCensus.Offset offset : group.offsets()) {
-                var partition = new TopicPartition(offset.topic(), offset.partition());
-                if (!(broker.partitions().get(partition) instanceof HostedPartition.Online(Partition replica))
-                        || !replica.isLeader()) {
-                    elsewhere.add(partition);
+                long end = ends.getOrDefault(name(offset), UNKNOWN);
+                if (end > offset.offset()) {
+                    behind.put(offset, behind(offset, end));
                 }
             }
         }
-        return elsewhere.isEmpty() ? Map.of() : leaders.ends(elsewhere);
+        known = read(behind.values());
+        List<Group> groups = new ArrayList<>(census.groups().size());
+        for (GroupCensus.Group group : census.groups()) {
+            List<Lag> lags = group.offsets().stream()
+                    .map(offset -> lag(offset, ends.getOrDefault(name(offset), UNKNOWN), behind.get(offset), atMs))
+                    .toList();
+            groups.add(new Group(group.groupId(), group.state(), group.protocolType(), group.members(), lags));
+        }
+        return List.copyOf(groups);
     }
 
-    private Lag lag(GroupCensus.Offset offset, Look look) {
-        var name = new TopicPartition(offset.topic(), offset.partition());
-        Partition replica = broker.partitions().get(name) instanceof HostedPartition.Online(Partition it) ? it : null;
-        long end = end(name, replica, look);
-        long records = end < 0 ? UNKNOWN : Math.max(0, end - offset.offset());
-        double seconds = records <= 0 ? records : age(name, replica, offset.offset(), end, look);
+    private static TopicPartition name(GroupCensus.Offset offset) {
+        return new TopicPartition(offset.topic(), offset.partition());
+    }
+
+    private @Nullable Partition replica(TopicPartition name) {
+        return broker.partitions().get(name) instanceof HostedPartition.Online(Partition it) ? it : null;
+    }
+
+    private Map<TopicPartition, Long> ends(GroupCensus census) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        Set<TopicPartition> elsewhere = new HashSet<>();
+        for (GroupCensus.Group group : census.groups()) {
+            for (GroupCensus.Offset offset : group.offsets()) {
+                TopicPartition name = name(offset);
+                Partition replica = replica(name);
+                if (replica != null) {
+                    ends.put(name, replica.highWatermark());
+                }
+                if (replica == null || !replica.isLeader()) {
+                    elsewhere.add(name);
+                }
+            }
+        }
+        if (!elsewhere.isEmpty()) {
+            leaders.ends(elsewhere).forEach((name, end) -> ends.merge(name, end, Math::max));
+        }
+        return ends;
+    }
+
+    private Behind behind(GroupCensus.Offset offset, long end) {
+        TopicPartition name = name(offset);
+        Partition replica = replica(name);
+        if (replica == null) {
+            return new Behind(new Place(leaders.topicId(name.topic()), name, offset.offset()), null, end);
+        }
+        // What retention has taken cannot be read any more: the oldest unread record is then the first that is left.
+        long from = Math.max(offset.offset(), replica.logStartOffset());
+        boolean isHere = from < replica.log().view().logEndOffset();
+        return new Behind(new Place(replica.topicId(), name, from), isHere ? replica : null, end);
+    }
+
+    /// Positions that have not moved since the last report come first: their result lasts, so that busy groups cannot
+    /// use up every report's budget.
+    private Map<Place, Unread> read(Collection<Behind> all) {
+        var budget = new Budget();
+        Map<Place, Unread> read = new HashMap<>();
+        for (boolean unmoved : new boolean[] {true, false}) {
+            for (Behind behind : all) {
+                Unread before = known.get(behind.place());
+                if ((before != null) == unmoved && !read.containsKey(behind.place())) {
+                    Unread now = before != null && behind.end() <= before.validUpTo() ? before : read(behind, budget);
+                    read.put(behind.place(), now.equals(NOT_READ) && before != null ? before : now);
+                }
+            }
+        }
+        return read;
+    }
+
+    private Unread read(Behind behind, Budget budget) {
+        long from = behind.place().offset();
+        if (from >= behind.end() || !budget.take(behind.replica() != null)) {
+            return NOT_READ;
+        }
+        try {
+            LeaderReads.First first = first(behind, from);
+            if (first == null) {
+                return NOT_READ;
+            }
+            if (!first.transactional()) {
+                return new Unread(0, first.timestamp(), first.timestamp() < 0 ? UNKNOWN : Long.MAX_VALUE);
+            }
+            return budget.bytes > 0 ? scan(behind, first, budget) : NOT_READ;
+        } catch (StorageException | ApiException | MalformedMessageException | IOException e) {
+            // Whoever serves the partition finds the same and takes it offline.
+            LOG.debug(
+                    "lag cannot be read partition={} offset={}", behind.place().partition(), from, e);
+            return NOT_READ;
+        }
+    }
+
+    private Unread scan(Behind behind, LeaderReads.First first, Budget budget) throws IOException {
+        var backlog = new Backlog(behind.place().offset());
+        while (!backlog.isFinished() && backlog.next() < behind.end()) {
+            if (!addBatches(behind, backlog)) {
+                return NOT_READ;
+            }
+        }
+        budget.bytes -= backlog.bytes();
+        long validUpTo = backlog.isFinished() ? Long.MAX_VALUE : behind.end();
+        long oldest = backlog.firstUnread();
+        if (oldest >= behind.end()) {
+            return new Unread(backlog.skipped(), UNKNOWN, validUpTo);
+        }
+        LeaderReads.First unread = oldest == behind.place().offset() ? first : first(behind, oldest);
+        return unread == null ? NOT_READ : new Unread(backlog.skipped(), unread.timestamp(), validUpTo);
+    }
+
+    /// @return false if the log cannot be read there now
+    private boolean addBatches(Behind behind, Backlog backlog) throws IOException {
+        int maxBytes = Backlog.WINDOW_BYTES - backlog.bytes();
+        Partition replica = behind.replica();
+        if (replica == null || backlog.next() >= replica.log().view().logEndOffset()) {
+            return leaders.lend(
+                    behind.place().partition(),
+                    backlog.next(),
+                    maxBytes,
+                    batches -> backlog.add(batches, behind.end()));
+        }
+        if (!(replica.log().read(backlog.next(), maxBytes, behind.end(), false)
+                instanceof ReadOutcome.Slice(LogSlice slice))) {
+            return false;
+        }
+        try {
+            var batches = ByteBuffer.allocate(slice.sizeInBytes());
+            slice.read(batches);
+            backlog.add(batches.flip(), behind.end());
+            return true;
+        } finally {
+            slice.release();
+        }
+    }
+
+    private LeaderReads.@Nullable First first(Behind behind, long offset) throws IOException {
+        Partition replica = behind.replica();
+        if (replica == null || offset >= replica.log().view().logEndOffset()) {
+            return leaders.first(behind.place().partition(), offset);
+        }
+        if (!(replica.log().read(offset, 1, behind.end(), true) instanceof ReadOutcome.Slice(LogSlice slice))) {
+            return null;
+        }
+        try {
+            return slice.sizeInBytes() == 0
+                    ? null
+                    : new LeaderReads.First(
+                            replica.log().timestampAt(offset, behind.end()),
+                            Backlog.isTransactional(slice.headerAt(0)));
+        } finally {
+            slice.release();
+        }
+    }
+
+    private Lag lag(GroupCensus.Offset offset, long end, @Nullable Behind behind, long atMs) {
+        long records = end < 0 ? UNKNOWN : 0;
+        double seconds = (double) records;
+        if (behind != null) {
+            Unread unread = known.getOrDefault(behind.place(), NOT_READ);
+            records = Math.max(0, end - offset.offset() - unread.skipped());
+            if (behind.place().offset() + unread.skipped() < end) {
+                seconds = unread.timestamp() < 0 ? UNKNOWN : Math.max(0, atMs - unread.timestamp()) / 1e3;
+            }
+        }
         return new Lag(
                 offset.topic(), offset.partition(), offset.offset(), offset.committedMs(), end, records, seconds);
-    }
-
-    private static long end(TopicPartition name, @Nullable Partition replica, Look look) {
-        if (replica == null) {
-            return look.endsElsewhere.getOrDefault(name, UNKNOWN);
-        }
-        long here = replica.highWatermark();
-        return replica.isLeader() ? here : Math.max(here, look.endsElsewhere.getOrDefault(name, UNKNOWN));
-    }
-
-    /// @param replica null if it is elsewhere
-    private double age(TopicPartition name, @Nullable Partition replica, long offset, long end, Look look) {
-        // What retention has taken cannot be read any more: the oldest unread record is then the first that is left.
-        long from = replica == null ? offset : Math.max(offset, replica.logStartOffset());
-        if (from >= end) {
-            return 0;
-        }
-        var place = new Place(replica == null ? Uuid.ZERO : replica.topicId(), name, from);
-        Long timestamp = look.known.get(place);
-        if (timestamp == null) {
-            timestamp = timestamps.get(place);
-        }
-        if (timestamp == null) {
-            timestamp = replica == null || from >= replica.log().view().logEndOffset()
-                    ? ask(name, from, look)
-                    : read(replica, from, end, look);
-        }
-        if (timestamp < 0) {
-            return UNKNOWN;
-        }
-        look.known.put(place, timestamp);
-        return Math.max(0, look.atMs - timestamp) / 1e3;
-    }
-
-    private long ask(TopicPartition partition, long offset, Look look) {
-        if (look.asked <= 0) {
-            return UNKNOWN;
-        }
-        look.asked--;
-        return leaders.timestampAt(partition, offset);
-    }
-
-    private static long read(Partition partition, long offset, long end, Look look) {
-        if (look.lookups <= 0) {
-            return UNKNOWN;
-        }
-        look.lookups--;
-        try {
-            return partition.log().timestampAt(offset, end);
-        } catch (StorageException | ApiException e) {
-            // Whoever serves the partition finds the same and takes it offline.
-            LOG.debug("no timestamp partition={} offset={}", partition.topicPartition(), offset, e);
-            return UNKNOWN;
-        }
     }
 }

@@ -6,7 +6,9 @@ import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.BatchReader;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatches;
 import io.moldau.wire.record.RecordScan;
@@ -16,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +67,37 @@ public final class LeaderReads {
         return offsets;
     }
 
-    /// The timestamp of the first record at or behind the offset, -1 if nobody says.
-    long timestampAt(TopicPartition partition, long offset) {
-        Long timestamp = fetch(partition, offset, 1, batches -> firstTimestamp(batches, offset));
-        return timestamp == null ? -1 : timestamp;
+    /// The id that the topic has now; zero if there is no such topic.
+    Uuid topicId(String name) {
+        TopicImage topic = node.image().get().topics().topic(name);
+        return topic == null ? Uuid.ZERO : topic.id();
+    }
+
+    /// The first record at or behind an offset.
+    ///
+    /// @param timestamp -1 if it is not known
+    /// @param transactional whether it is a record or the marker of a transaction
+    record First(long timestamp, boolean transactional) {}
+
+    /// Null if the leader does not respond, or has none.
+    @Nullable
+    First first(TopicPartition partition, long offset) {
+        Optional<First> first = fetch(partition, offset, 1, bytes -> {
+            var batches = new RecordBatches(bytes);
+            return batches.tryNext() == RecordBatches.Step.BATCH
+                    ? Optional.of(new First(firstTimestamp(bytes, offset), Backlog.isTransactional(batches.batch())))
+                    : Optional.empty();
+        });
+        return first == null ? null : first.orElse(null);
+    }
+
+    /// Lends batches from the one that holds the offset on, without a copy; false if the leader does not respond.
+    boolean lend(TopicPartition partition, long offset, int maxBytes, Consumer<ByteBuffer> use) {
+        return fetch(partition, offset, maxBytes, batches -> {
+                    use.accept(batches);
+                    return true;
+                })
+                != null;
     }
 
     /// Batches from the one that holds the offset on, at least one if there is one below the high watermark; null if

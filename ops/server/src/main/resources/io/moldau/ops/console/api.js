@@ -21,7 +21,7 @@ export async function ask(path, { signal, alsoNo = false } = {}) {
     if (signal?.aborted) {
       throw e;
     }
-    throw new NoAnswer(0, timeout.aborted ? 'the node takes too long to answer' : 'the node does not answer');
+    throw new NoAnswer(0, timeout.aborted ? 'the request timed out' : 'the node does not respond');
   }
   const body = await response.json().catch(() => ({ error: `status ${response.status}` }));
   if (response.ok || (alsoNo && response.status === 503 && !('error' in body))) {

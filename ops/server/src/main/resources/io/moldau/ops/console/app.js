@@ -13,7 +13,8 @@ import { live } from './live.js';
 const ROUTES = [
   [/^$/, 'overview', overview],
   [/^topics$/, 'topics', topics],
-  [/^topics\/([^/]+)$/, 'topics', topic],
+  [/^topics\/([^/]+)$/, 'topics', messages],
+  [/^topics\/([^/]+)\/partitions$/, 'topics', topic],
   [/^topics\/([^/]+)\/messages$/, 'topics', messages],
   [/^topics\/([^/]+)\/settings$/, 'topics', topicConfigs],
   [/^groups$/, 'groups', groups],
@@ -88,8 +89,8 @@ class Page {
     if (!(e instanceof NoAnswer)) {
       console.error(e);
     }
-    fill(this.trouble, h('p', { class: 'trouble', role: 'alert' }, `No answer: ${said}.`));
-    freshness.textContent = 'What is shown may be old';
+    fill(this.trouble, h('p', { class: 'trouble', role: 'alert' }, `Error: ${said}.`));
+    freshness.textContent = 'This data may be out of date';
   }
 
   leave() {
@@ -123,7 +124,7 @@ function route() {
   const heading = h('h1', { tabindex: '-1' });
   main.replaceChildren(heading, open.trouble, root);
   freshness.textContent = '';
-  heading.textContent = found ? found.opens(root, open) : 'There is no such page';
+  heading.textContent = found ? found.opens(root, open) : 'Page not found';
   document.title = `${heading.textContent} – Moldau`;
   announce(heading.textContent);
   if (navigated) {
@@ -149,7 +150,7 @@ document.getElementById('skip').addEventListener('click', event => {
 const pause = h('button', { type: 'button', id: 'pause', 'aria-pressed': 'false', onclick: () => {
   paused = !paused;
   pause.setAttribute('aria-pressed', String(paused));
-  pause.textContent = paused ? 'Go on' : 'Pause';
+  pause.textContent = paused ? 'Resume' : 'Pause';
   if (paused) {
     open?.stop();
     open?.sound();

@@ -5,7 +5,7 @@ import { configTable } from './configs.js';
 import { count, UNKNOWN } from './format.js';
 
 const COLUMNS = [
-  { title: 'Broker', head: true }, { title: 'State' }, { title: 'Rack' }, { title: 'Leads', number: true },
+  { title: 'Broker', head: true }, { title: 'State' }, { title: 'Rack' }, { title: 'Leader of', number: true },
   { title: 'Preferred leader of', number: true }, { title: 'Replicas', number: true }, { title: 'Listeners' },
 ];
 
@@ -31,7 +31,7 @@ export function broker(root, page) {
   root.append(why, settings);
   page.every(5000, async () => {
     const answer = await ask(path('brokers', id, 'why'), page);
-    fill(why, h('h2', { id: 'why-heading' }, 'How it is'), findingList(answer.findings));
+    fill(why, h('h2', { id: 'why-heading' }, 'Health'), findingList(answer.findings));
   });
   configTable(settings, page, path('brokers', id, 'configs'));
   return `Broker ${id}`;

@@ -4,7 +4,7 @@ import { plural, UNKNOWN } from './format.js';
 import { topicTabs } from './topics.js';
 
 const COLUMNS = [
-  { title: 'Setting', head: true }, { title: 'Value' }, { title: 'Where it comes from' }, { title: 'Change' }, { title: 'Other places' },
+  { title: 'Setting', head: true }, { title: 'Value' }, { title: 'Source' }, { title: 'Change' }, { title: 'Overridden values' },
 ];
 
 const SOURCES = {
@@ -43,14 +43,14 @@ export function configTable(section, page, from) {
     h('h2', { id: 'settings-heading' }, 'Settings'),
     h('div', { class: 'controls' },
       h('label', { for: 'setting-filter' }, 'Name contains'), filter,
-      h('span', { class: 'check' }, all, h('label', { for: 'all-settings' }, 'Defaults too'))), shown);
+      h('span', { class: 'check' }, all, h('label', { for: 'all-settings' }, 'Show defaults'))), shown);
   let configs = null;
   let said = '';
   const draw = () => {
     const wanted = (configs ?? []).filter(config => (all.checked || !config.isDefault) && config.name.includes(filter.value.trim()));
     fill(shown, said ? h('p', { class: 'quiet' }, said)
-      : table(all.checked ? 'All settings' : 'Settings that somebody made', COLUMNS, wanted.map(row),
-        { id: 'settings', empty: all.checked ? 'No setting has such a name.' : 'Nobody has set anything: all are at their defaults.' }));
+      : table(all.checked ? 'All settings' : 'Non-default settings', COLUMNS, wanted.map(row),
+        { id: 'settings', empty: all.checked ? 'No setting matches.' : 'No non-default setting matches.' }));
   };
   const changed = () => {
     draw();

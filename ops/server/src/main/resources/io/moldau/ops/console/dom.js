@@ -16,10 +16,10 @@ export function h(tag, attributes = {}, ...children) {
   return element;
 }
 
-/** A table. Columns: { title, number?, head? }; cells are text or elements. */
+/** A table. Columns: { title, number?, head?, sorted? }; cells are text or elements. */
 export function table(caption, columns, rows, { empty = 'There is nothing to show.', id = null } = {}) {
   const head = h('tr', {}, columns.map(column =>
-    h('th', { scope: 'col', class: column.number ? 'number' : null }, column.title)));
+    h('th', { scope: 'col', class: column.number ? 'number' : null, 'aria-sort': column.sorted }, column.title)));
   const body = rows.map(cells => h('tr', {}, cells.map((cell, i) => {
     const attributes = { class: columns[i].number ? 'number' : null };
     return columns[i].head ? h('th', { scope: 'row', ...attributes }, cell) : h('td', attributes, cell);
@@ -27,6 +27,22 @@ export function table(caption, columns, rows, { empty = 'There is nothing to sho
   return h('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': caption },
     h('table', { id }, h('caption', { class: 'unseen' }, caption), h('thead', {}, head),
       h('tbody', {}, rows.length ? body : h('tr', {}, h('td', { colspan: columns.length, class: 'quiet' }, empty)))));
+}
+
+/**
+ * Makes the headings of columns with a `sort` key buttons that change `order`, which is { sort, reverse }.
+ * Numbers begin with the largest, texts with the first letter.
+ */
+export function sortable(columns, order, changed) {
+  return columns.map(column => (column.sort === undefined ? column : {
+    ...column,
+    sorted: column.sort !== order.sort ? null : Boolean(column.number) === order.reverse ? 'ascending' : 'descending',
+    title: h('button', { type: 'button', class: 'sort', id: `sort-${column.sort}`, onclick: () => {
+      order.reverse = order.sort === column.sort && !order.reverse;
+      order.sort = column.sort;
+      changed();
+    } }, column.title),
+  }));
 }
 
 /** Names with what they stand for. */

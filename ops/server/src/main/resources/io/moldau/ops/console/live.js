@@ -15,7 +15,7 @@ const TOPIC_COLUMNS = [
 
 const API_COLUMNS = [
   { title: 'Request', head: true }, { title: 'Requests', number: true }, { title: 'Errors', number: true },
-  { title: 'Half within', number: true }, { title: '99 of 100 within', number: true },
+  { title: 'p50', number: true }, { title: 'p99', number: true },
 ];
 
 /** Kept as long as the page is loaded, also while another page is open. */
@@ -40,7 +40,7 @@ export function live(root, page) {
       ['Failures', known ? perSecond(rates.total.failures) : '–'],
       ['Connections', count(rates.connections)],
       ['Over the last', seconds(rates.overSeconds)]]),
-    known ? null : h('p', { class: 'quiet' }, 'The first look: rates are known with the next one.'));
+    known ? null : h('p', { class: 'quiet' }, 'Rates appear after the next sample.'));
     if (known) {
       kept.records.add(rates.atMs, [rates.total.records]);
       kept.bytes.add(rates.atMs, [rates.total.bytesIn, rates.total.bytesOut, rates.total.replicationIn]);
@@ -52,14 +52,14 @@ export function live(root, page) {
     draw(figures.records, 'Records in', ['records'], kept.records, perSecond);
     draw(figures.bytes, 'Bytes', ['in', 'out', 'replicated in'], kept.bytes, bytesPerSecond);
     draw(figures.requests, 'Requests', ['Produce', 'Fetch'], kept.requests, perSecond);
-    draw(figures.produce, 'How long Produce takes', ['half within', '99 of 100 within'], kept.produce, millis);
-    draw(figures.fetch, 'How long Fetch takes, with its wait for records', ['half within', '99 of 100 within'], kept.fetch, millis);
+    draw(figures.produce, 'Produce latency', ['p50', 'p99'], kept.produce, millis);
+    draw(figures.fetch, 'Fetch latency, including the wait for records', ['p50', 'p99'], kept.fetch, millis);
     fill(topics, h('h2', { id: 'busy-heading' }, 'Busiest topics on this node'), table('Topics, per second', TOPIC_COLUMNS, rates.topics.map(topic => [
       topic.topic.startsWith('(') ? topic.topic : topicLink(topic.topic), rate(topic.records), bytes(topic.bytesIn), bytes(topic.bytesOut), bytes(topic.replicationIn),
       bytes(topic.replicationOut), rate(topic.failures)]), { id: 'busy' }));
     fill(apis, h('h2', { id: 'apis-heading' }, 'Requests'), table('Requests, per second', API_COLUMNS, rates.apis.map(api =>
       [api.api, rate(api.requests), rate(api.errors), millis(api.p50Ms), millis(api.p99Ms)]), { id: 'apis' }),
-    h('p', { class: 'quiet' }, 'Times are from the last byte of a request to its answer, as far as the buckets of the histograms tell. A Fetch with nothing to read waits up to the client’s fetch.max.wait.ms.'));
+    h('p', { class: 'quiet' }, 'Times are from the last byte of a request to its response, estimated from histogram buckets. A Fetch with nothing to read waits up to the client’s fetch.max.wait.ms.'));
   });
   return 'Live';
 }

@@ -1,7 +1,8 @@
 import { ask, path, query } from './api.js';
 import { announce, badge, fill, h, link, table } from './dom.js';
 import { count, instant, plural, UNKNOWN } from './format.js';
-import { topicTabs } from './topics.js';
+import { indentJson } from './json.js';
+import { topicFacts, topicTabs } from './topics.js';
 
 const COLUMNS = [
   { title: 'Partition', number: true }, { title: 'Offset', head: true, number: true }, { title: 'Key' }, { title: 'Value' }, { title: 'Time' }, { title: 'More' },
@@ -10,33 +11,46 @@ const COLUMNS = [
 const KINDS = { commit: 'good', abort: 'warn', control: 'note', unreadable: 'bad' };
 
 const STOPPED = {
-  limit: 'It stopped at the number of records that were asked for.',
-  end: 'It came to the end of the partition.',
-  bound: 'It stopped since one search looks at no more; "Go on" looks further.',
+  limit: 'More may follow.',
+  end: 'The end of the partition was reached.',
+  bound: 'The search reached its limit; "Continue" scans further.',
 };
 
-function shown(bytes) {
+/** Longer JSON is folded. */
+const MOST_LINES = 12;
+
+function content(bytes, indent) {
+  if (bytes.text === null) {
+    return h('code', { class: 'hex' }, bytes.hex);
+  }
+  const indented = indent && !bytes.truncated ? indentJson(bytes.text) : null;
+  const lines = indented === null ? 1 : indented.split('\n').length;
+  const code = h('code', { class: 'text' }, indented ?? bytes.text);
+  return lines <= MOST_LINES ? code
+    : h('details', { class: 'json' }, h('summary', {}, h('code', {}, `${bytes.text.slice(0, 48)}…`), h('span', { class: 'quiet' }, ` ${count(lines)} lines`)), code);
+}
+
+function shown(bytes, indent = false) {
   if (bytes === null) {
     return h('span', { class: 'quiet' }, 'null');
   }
-  const text = bytes.text === '' ? h('span', { class: 'quiet' }, 'empty')
-    : h('code', { class: bytes.text === null ? 'hex' : 'text' }, bytes.text ?? bytes.hex);
-  return h('span', {}, bytes.text === null ? badge('hex', 'note') : null, text,
+  return h('div', {}, bytes.text === null ? badge('hex', 'note') : null,
+    bytes.text === '' ? h('span', { class: 'quiet' }, 'empty') : content(bytes, indent),
     bytes.truncated ? h('span', { class: 'quiet' }, ` … of ${plural(bytes.size, 'byte')}`) : null);
 }
 
-function row(partition, record) {
+function row({ partition, record }, indent) {
   const data = record.kind === 'data';
   return [
     count(partition), count(record.offset),
     data ? shown(record.key) : badge(record.kind, KINDS[record.kind]),
-    data ? shown(record.value) : record.kind === 'unreadable' ? shown(record.value) : h('span', { class: 'quiet' }, `of producer ${record.producerId ?? UNKNOWN}`),
+    data ? shown(record.value, indent) : record.kind === 'unreadable' ? shown(record.value) : h('span', { class: 'quiet' }, `marker of producer ${record.producerId ?? UNKNOWN}`),
     instant(record.timestampMs),
-    h('details', {}, h('summary', { 'aria-label': `More of offset ${record.offset}` },
+    h('details', { class: 'more' }, h('summary', { 'aria-label': `Details of offset ${record.offset} in partition ${partition}` },
       record.headers.length ? plural(record.headers.length, 'header') : 'details'),
     h('dl', { class: 'small' }, [
       ...record.headers.map(header => [`Header ${header.name}`, shown(header.value)]),
-      ['Time is', record.timestampType], ['Batch begins at', count(record.batchOffset)], ['Compression', record.compression],
+      ['Timestamp type', record.timestampType], ['Batch offset', count(record.batchOffset)], ['Compression', record.compression],
       ['Leader epoch', count(record.leaderEpoch)], ['Producer id', record.producerId ?? UNKNOWN], ['Transactional', record.transactional ? 'yes' : 'no'],
     ].map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value))))),
   ];
@@ -58,100 +72,152 @@ function options(values, chosen) {
   return values.map(([value, title]) => h('option', { value, selected: value === chosen }, title));
 }
 
+/** A search is what the address says: { partition, start, at, text, key, form, limit }. */
+function address(name, search) {
+  return `#/topics/${encodeURIComponent(name)}/messages` + query({ ...search, form: search.key ? search.form : '' });
+}
+
+function filters(search) {
+  const key = search.key === '' ? {} : search.form === 'hex' ? { keyHex: search.key.replaceAll(' ', '') } : { key: search.key };
+  return { ...key, text: search.text, limit: search.limit };
+}
+
+function beginning(search) {
+  return search.start === 'offset' ? { offset: search.at } : search.start === 'time' ? { time: timestamp(search.at) } : {};
+}
+
+function pageLink(name, search, offset, title, id) {
+  return link(address(name, { ...search, start: 'offset', at: offset }), title, { class: 'button', id });
+}
+
+// Each of the three searches returns { title, summary, hits, gaps, links }.
+
+async function latest(name, search, page) {
+  const one = search.partition !== 'all';
+  const response = await ask(path('topics', name, 'records') + query({ partition: one ? search.partition : '', ...filters(search) }), page);
+  const oldest = Math.min(...response.hits.map(hit => hit.record.offset));
+  const pages = one && response.stopped === 'limit' && !search.key && !search.text;
+  return {
+    title: 'Latest records, newest first',
+    summary: `${plural(response.hits.length, 'record')} shown; ${count(response.scannedRecords)} scanned in ${plural(response.partitions, 'partition')}.`,
+    hits: response.hits,
+    gaps: [
+      ...(response.stopped === 'bound' ? ['The search reached its limit before the oldest records. Choose a partition and a start to search those.'] : []),
+      ...(response.unscannedPartitions ? [`${plural(response.unscannedPartitions, 'partition')}: not scanned`] : []),
+      ...response.failures],
+    links: pages ? [pageLink(name, search, Math.max(0, oldest - Number(search.limit)), 'Older', 'older')] : [],
+  };
+}
+
+async function forwardInAll(name, search, page) {
+  // An empty text matches every record.
+  const response = await ask(path('topics', name, 'find') + query({ ...beginning(search), ...filters(search) }) + (search.text ? '' : '&text='), page);
+  const unfinished = response.searched.filter(one => one.stopped !== 'end').map(one =>
+    `partition ${one.partition}: ${one.why || (one.stopped === 'left' ? 'not scanned' : `scanned up to offset ${one.nextOffset}`)}`);
+  return {
+    title: 'Records by partition, oldest first',
+    summary: `${plural(response.hits.length, 'record')} shown; ${count(response.scannedRecords)} scanned in ${plural(response.searched.length, 'partition')}.`,
+    hits: response.hits,
+    gaps: response.complete ? [] : [...unfinished, ...(response.leftOff ? [`${plural(response.leftOff, 'more partition')}: not scanned`] : [])],
+    links: [],
+  };
+}
+
+async function forwardInOne(name, search, page) {
+  const response = await ask(path('topics', name, 'partitions', search.partition, 'records') + query({ ...beginning(search), ...filters(search) }), page);
+  return {
+    title: `Records of partition ${response.partition}, oldest first`,
+    summary: `${plural(response.records.length, 'record')} shown; ${count(response.scannedRecords)} scanned. ${STOPPED[response.stopped]}`
+      + ` Start offset ${count(response.logStartOffset)}, end offset ${count(response.highWatermark)}, leader ${response.leader}.`,
+    hits: response.records.map(record => ({ partition: response.partition, record })),
+    gaps: [],
+    links: [
+      ...(response.previousOffset === null ? [] : [pageLink(name, search, response.previousOffset, 'Older', 'older')]),
+      ...(response.stopped === 'end' ? [] : [pageLink(name, search, response.nextOffset, response.stopped === 'bound' ? 'Continue' : 'Newer', 'newer')])],
+  };
+}
+
+/** Kept while the console is loaded. */
+let indenting = true;
+
+function showResult(section, name, found) {
+  const records = h('div', {});
+  const draw = () => fill(records, table(`Records of ${name}`, COLUMNS, found.hits.map(hit => row(hit, indenting)), { id: 'records', empty: 'No records were found.' }));
+  const indent = h('input', { type: 'checkbox', id: 'indent', checked: indenting, onchange: () => {
+    indenting = indent.checked;
+    draw();
+  } });
+  draw();
+  fill(section, h('h2', { id: 'result-heading' }, found.title),
+    h('div', { class: 'controls spread' }, h('span', { id: 'scanned' }, found.summary), h('span', { class: 'check' }, indent, h('label', { for: 'indent' }, 'Format JSON'))),
+    found.gaps.length ? h('div', { class: 'trouble', id: 'gaps' }, h('p', {}, 'The result is incomplete:'), h('ul', {}, found.gaps.map(gap => h('li', {}, gap)))) : null,
+    records, found.links.length ? h('p', { class: 'controls' }, found.links) : null);
+  announce(found.summary);
+}
+
+function searchForm(name, search, submit) {
+  const partition = h('select', {}, options([['all', 'all'], ...(search.partition === 'all' ? [] : [[search.partition, search.partition]])], search.partition));
+  const start = h('select', {}, options([['newest', 'newest'], ['oldest', 'oldest'], ['offset', 'offset'], ['time', 'time']], search.start));
+  const at = h('input', { type: 'text', autocomplete: 'off', value: search.at });
+  const text = h('input', { type: 'search', autocomplete: 'off', value: search.text });
+  const key = h('input', { type: 'text', autocomplete: 'off', value: search.key });
+  const form = h('select', {}, options([['text', 'text'], ['hex', 'hexadecimal']], search.form));
+  const limit = h('input', { type: 'number', min: 1, max: 500, required: true, value: search.limit });
+  const atField = field('at', 'Offset or time', at, 'A time is 2026-11-30T14:00:00Z, or milliseconds since 1970');
+  const element = h('form', { class: 'search', role: 'search', 'aria-label': `Records of ${name}` },
+    field('text', 'Value, key or header contains', text), field('key', 'Key equals', key), field('form', 'Key format', form),
+    field('partition', 'Partition', partition), field('start', 'Start from', start), atField, field('limit', 'Limit', limit),
+    h('button', { type: 'submit', class: 'main' }, 'Search'));
+  const validate = () => {
+    at.required = start.value === 'offset' || start.value === 'time';
+    atField.hidden = !at.required;
+    at.setCustomValidity(start.value === 'time' && Number.isNaN(timestamp(at.value.trim()))
+      ? 'Enter a time such as 2026-11-30T14:00:00Z, or milliseconds since 1970.' : '');
+    partition.setCustomValidity(start.value === 'offset' && partition.value === 'all' ? 'Choose the partition that the offset belongs to.' : '');
+  };
+  validate();
+  element.addEventListener('input', validate);
+  element.addEventListener('submit', event => {
+    event.preventDefault();
+    submit({ partition: partition.value, start: start.value, at: atField.hidden ? '' : at.value.trim(), text: text.value, key: key.value, form: form.value, limit: limit.value });
+  });
+  const listPartitions = total => partition.replaceChildren(
+    ...options([['all', 'all'], ...Array.from({ length: total }, (_, id) => [String(id), String(id)])], partition.value));
+  return { element, listPartitions };
+}
+
 export function messages(root, page) {
   const [name] = page.parameters;
-  const asked = page.query;
-  const partition = h('select', {});
-  const start = h('select', {}, options([['newest', 'the newest'], ['oldest', 'the oldest'], ['offset', 'an offset'], ['time', 'a time']], asked.get('start') ?? 'newest'));
-  const at = h('input', { type: 'text', autocomplete: 'off', value: asked.get('at') ?? '' });
-  const key = h('input', { type: 'text', autocomplete: 'off', value: asked.get('key') ?? '' });
-  const form = h('select', {}, options([['text', 'text'], ['hex', 'hexadecimal']], asked.get('form') ?? 'text'));
-  const limit = h('input', { type: 'number', min: 1, max: 500, value: asked.get('limit') ?? 50 });
-  const atField = field('at', 'Where', at, 'An offset; or a time such as 2026-11-30T14:00:00Z, or milliseconds since 1970');
-  const result = h('section', { 'aria-labelledby': 'result-heading' });
-  const search = h('form', { class: 'search', role: 'search', 'aria-label': `Messages of ${name}` },
-    field('partition', 'Partition', partition), field('start', 'Begin with', start), atField,
-    field('key', 'Only with key', key), field('form', 'The key is', form), field('limit', 'At most', limit),
-    h('button', { type: 'submit', class: 'main' }, 'Look'));
-  const hints = () => {
-    const wanted = start.value === 'offset' || start.value === 'time';
-    atField.hidden = !wanted;
-    at.required = wanted;
-  };
-  hints();
-  start.addEventListener('change', hints);
-  at.addEventListener('input', () => at.setCustomValidity(''));
-  search.addEventListener('submit', event => {
-    event.preventDefault();
-    if (start.value === 'time' && Number.isNaN(timestamp(at.value.trim()))) {
-      at.setCustomValidity('This is no time. Write one such as 2026-11-30T14:00:00Z, or milliseconds since 1970.');
-      at.reportValidity();
-      return;
+  const defaults = { partition: page.query.get('start') === 'offset' ? '0' : 'all', start: 'newest', at: '', text: '', key: '', form: 'text', limit: '50' };
+  const search = Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, page.query.get(key) || value]));
+  const head = h('section', { 'aria-label': 'Summary' });
+  const result = h('section', { 'aria-label': 'Result' });
+  const run = async () => {
+    fill(result, h('p', { class: 'quiet', role: 'status' }, 'Searching…'));
+    const read = search.start === 'newest' ? latest : search.partition === 'all' ? forwardInAll : forwardInOne;
+    try {
+      showResult(result, name, await read(name, search, page));
+    } catch (e) {
+      fill(result, h('p', { class: 'trouble', role: 'alert' }, `The records cannot be shown: ${e.message}.`));
     }
-    const to = '#' + `/topics/${encodeURIComponent(name)}/messages` + query({
-      partition: partition.value, start: start.value, at: atField.hidden ? '' : at.value.trim(), key: key.value, form: key.value ? form.value : '', limit: limit.value });
-    if (to === location.hash) {
-      look().catch(e => page.fail(e));
+  };
+  const form = searchForm(name, search, wanted => {
+    if (address(name, wanted) === location.hash) {
+      run();
     } else {
-      location.hash = to;
+      location.hash = address(name, wanted);
     }
   });
-  root.append(topicTabs(name, 'messages'), search, result);
-
-  const begin = () => {
-    switch (start.value) {
-      case 'offset': return { offset: at.value.trim() };
-      case 'time': return { time: timestamp(at.value.trim()) };
-      case 'newest': return { newest: true };
-      default: return {};
+  root.append(topicTabs(name, 'messages'), head, form.element, result);
+  let partitions = 0;
+  page.every(10_000, async () => {
+    const topic = await ask(path('topics', name) + query({ limit: 1 }), page);
+    fill(head, topicFacts(topic));
+    if (topic.partitionCount !== partitions) {
+      partitions = topic.partitionCount;
+      form.listPartitions(partitions);
     }
-  };
-  const keyed = () => key.value === '' ? {} : form.value === 'hex' ? { keyHex: key.value.replaceAll(' ', '') } : { key: key.value };
-
-  const goTo = (offset, title, id) => link('#' + `/topics/${encodeURIComponent(name)}/messages` + query({
-    partition: partition.value, start: 'offset', at: offset, key: key.value, form: key.value ? form.value : '', limit: limit.value }), title, { class: 'button', id });
-
-  const look = async () => {
-    fill(result, h('p', { class: 'quiet', role: 'status' }, 'Looking.'));
-    if (partition.value === 'all') {
-      const answer = await ask(path('topics', name, 'find') + query({ ...(start.value === 'time' ? begin() : {}), ...keyed(), limit: limit.value }), page);
-      const left = answer.searched.filter(one => one.stopped !== 'end');
-      const said = `${plural(answer.hits.length, 'record')} found. ${plural(answer.scannedRecords, 'record')} looked at in ${plural(answer.searched.length, 'partition')}, of at most ${count(answer.bounds.records)}.`;
-      fill(result, h('h2', { id: 'result-heading' }, 'What was found'), h('p', { id: 'scanned' }, said),
-        answer.complete ? null : h('div', { class: 'trouble' }, h('p', {}, 'Not everything was looked at:'), h('ul', {}, left.map(one => h('li', {},
-          `partition ${one.partition}: ${one.why || (one.stopped === 'left' ? 'not at all' : `up to offset ${one.nextOffset}`)}`)),
-        answer.leftOff ? h('li', {}, `${plural(answer.leftOff, 'more partition')}: not at all`) : null)),
-        table(`Records of ${name}`, COLUMNS, answer.hits.map(hit => row(hit.partition, hit.record)), { id: 'records', empty: 'No record has this key.' }));
-      announce(said);
-      return;
-    }
-    const answer = await ask(path('topics', name, 'partitions', partition.value, 'records') + query({ ...begin(), ...keyed(), limit: limit.value }), page);
-    const said = `${plural(answer.records.length, 'record')} of ${plural(answer.scannedRecords, 'record')} looked at. ${STOPPED[answer.stopped]}`;
-    fill(result, h('h2', { id: 'result-heading' }, 'What was found'),
-      h('p', { id: 'scanned' }, said, ` One search looks at ${count(answer.bounds.records)} records at most.`),
-      h('p', { class: 'quiet' }, `Partition ${answer.partition}, led by node ${answer.leader}, has offsets ${count(answer.logStartOffset)} up to ${count(answer.highWatermark)}.`),
-      table(`Records of ${name}-${answer.partition}`, COLUMNS, answer.records.map(record => row(answer.partition, record)),
-        { id: 'records', empty: answer.startOffset === null ? 'No record is as young.' : 'There is none.' }),
-      h('p', { class: 'controls' }, answer.previousOffset === null ? null : goTo(answer.previousOffset, 'Older', 'older'),
-        answer.stopped === 'end' ? null : goTo(answer.nextOffset, answer.stopped === 'bound' ? 'Go on' : 'Newer', 'newer')));
-    announce(said);
-  };
-
-  (async () => {
-    try {
-      const topic = await ask(path('topics', name) + query({ limit: 2000 }), page);
-      partition.append(...options([['all', 'all, by key'], ...topic.partitions.map(one => [String(one.partition), String(one.partition)])], asked.get('partition') ?? '0'));
-      if (asked.has('start') || asked.has('key')) {
-        await look();
-      } else {
-        fill(result, h('p', { class: 'quiet' }, 'Say what to look for. Nothing is read before.'));
-      }
-    } catch (e) {
-      if (!page.signal.aborted) {
-        fill(result);
-        page.fail(e);
-      }
-    }
-  })();
-  return `Topic ${name}: messages`;
+  });
+  run();
+  return `Topic ${name}`;
 }

@@ -17,7 +17,7 @@ function quorumPart(quorum) {
   return [
     facts([
       ['Leader', quorum.leaderId === null ? 'none' : `node ${quorum.leaderId}`, { id: 'quorum-leader' }],
-      ['Epoch', count(quorum.epoch)], ['Committed up to', count(quorum.highWatermark)]]),
+      ['Epoch', count(quorum.epoch)], ['High watermark', count(quorum.highWatermark)]]),
     table('Members of the metadata quorum', VOTER_COLUMNS, [
       ...quorum.voters.map(voter => member(voter, voter.id === quorum.leaderId ? badge('leader', 'good') : 'voter')),
       ...quorum.observers.map(observer => member(observer, 'observer'))], { id: 'quorum-members' }),
@@ -27,9 +27,9 @@ function quorumPart(quorum) {
 function nodePart(ready, safe) {
   return [
     facts([
-      ['Serves clients', ready.ready ? ready.limits.length ? badge('ready, takes not all records', 'warn') : badge('ready', 'good') : badge('not ready', 'bad'), { id: 'ready' }],
-      ['May be stopped', safe.safeToStop ? badge('safe to stop', 'good') : badge('not safe to stop', 'warn'), { id: 'safe' }],
-      ['Partitions that speak against it', count(safe.blockedPartitions)]]),
+      ['Readiness', ready.ready ? ready.limits.length ? badge('ready, writes limited', 'warn') : badge('ready', 'good') : badge('not ready', 'bad'), { id: 'ready' }],
+      ['Shutdown', safe.safeToStop ? badge('safe to stop', 'good') : badge('not safe to stop', 'warn'), { id: 'safe' }],
+      ['Blocking partitions', count(safe.blockedPartitions)]]),
     ready.reasons.length || ready.limits.length || safe.reasons.length
       ? h('ul', { class: 'reasons' }, [...ready.reasons, ...ready.limits, ...safe.reasons].map(reason => h('li', {}, reason))) : null,
   ];
@@ -47,10 +47,10 @@ export function overview(root, page) {
   let said = '';
   page.every(5000, async () => {
     const findings = await ask('/api/v1/findings', page);
-    fill(wrong, h('h2', { id: 'wrong-heading' }, 'What is wrong now, and why '), badge(findings.worst, severityKind(findings.worst)),
+    fill(wrong, h('h2', { id: 'wrong-heading' }, 'Health '), badge(findings.worst, severityKind(findings.worst)),
       findingList(findings.findings, kept));
     // Those who do not look hear of a change, and not of every look.
-    const now = `What is wrong: ${findings.worst === 'ok' ? 'nothing' : `${plural(findings.findings.length, 'finding')}, the worst is a ${findings.worst}`}`;
+    const now = `Health: ${findings.worst === 'ok' ? 'ok' : `${plural(findings.findings.length, 'finding')}, the worst is a ${findings.worst}`}`;
     if (said !== '' && said !== now) {
       announce(now);
     }
@@ -58,8 +58,8 @@ export function overview(root, page) {
   });
   page.every(5000, async () => {
     const cluster = await ask('/api/v1/cluster', page);
-    fill(numbers, h('h2', { id: 'numbers-heading' }, 'The cluster'), facts([
-      ['Cluster', h('code', {}, cluster.clusterId)],
+    fill(numbers, h('h2', { id: 'numbers-heading' }, 'Cluster'), facts([
+      ['Cluster id', h('code', {}, cluster.clusterId)],
       ['Active controller', cluster.activeControllerId === null ? 'none' : `node ${cluster.activeControllerId}`],
       ['Brokers', plural(cluster.brokers, 'broker'), { id: 'count-brokers' }],
       ['Fenced brokers', count(cluster.fencedBrokers)],

@@ -80,7 +80,9 @@ export function draw(figure, title, lines, history, format) {
   const known = points.flatMap(point => point.values).filter(value => value !== null && value !== undefined);
   const most = Math.max(0, ...known);
   const top = roundUp(most, format.unit?.(most));
-  const marks = [0, 0.5, 1].map(part => [top * part, format(top * part)]);
+  // Half of 1 or 5 cannot be written as a whole number.
+  const parts = format(top / 2) === format(Math.ceil(top / 2)) && !Number.isInteger(top / 2) ? [0, 1] : [0, 0.5, 1];
+  const marks = parts.map(part => [top * part, format(top * part)]);
   const width = Math.max(260, figure.clientWidth || 640);
   const left = 12 + LETTER * Math.max(...marks.map(([, text]) => text.length));
   const x = at => left + (width - left - RIGHT) * (1 - (now - at) / KEPT_MS);

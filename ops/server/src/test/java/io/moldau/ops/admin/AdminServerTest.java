@@ -63,6 +63,7 @@ class AdminServerTest {
             "eligible",
             "silentBrokers",
             "synonyms",
+            "failures",
             "replica/why.findings");
 
     @TempDir

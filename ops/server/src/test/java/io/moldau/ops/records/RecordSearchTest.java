@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -62,8 +63,8 @@ class RecordSearchTest {
         }
 
         @Override
-        public Bounds bounds() {
-            return new Bounds(start, end);
+        public RecordSource.Bounds bounds() {
+            return new RecordSource.Bounds(start, end);
         }
 
         @Override
@@ -280,5 +281,50 @@ class RecordSearchTest {
 
         assertThat(seen).isEqualTo(all);
         assertThat(Objects.requireNonNull(page.startOffset())).isLessThanOrEqualTo(page.highWatermark());
+    }
+
+    private LatestRecords.Result latest(@Nullable String text, int limit, Bounds bounds, Log... logs) {
+        var query = new RecordQuery(new Start.Newest(), null, text == null ? null : new TextFilter(text), limit);
+        List<LatestRecords.Input> inputs = IntStream.range(0, logs.length)
+                .mapToObj(id -> new LatestRecords.Input(id, logs[id], logs[id].bounds()))
+                .toList();
+        return new LatestRecords(query, time, bounds).run("words", inputs, List.of());
+    }
+
+    private static List<String> places(LatestRecords.Result result) {
+        return result.hits().stream()
+                .map(hit -> hit.partition() + ":" + hit.record().offset())
+                .toList();
+    }
+
+    @Test
+    void theLatestRecordsOfPartitionsAreMergedWithoutReadingTheOldOnes() {
+        log.addRecords(300, 7, 3);
+        var other = new Log();
+        other.addRecords(100, 208);
+        LatestRecords.Result result = latest(null, 5, PLENTY, log, other, new Log());
+        assertThat(places(result)).containsExactly("0:309", "0:308", "1:307", "0:307", "1:306");
+        assertThat(result.stopped()).isEqualTo("limit");
+        assertThat(result.scannedRecords()).isLessThan(50);
+    }
+
+    @Test
+    void aTextIsSearchedBackwardsToTheStartOrToTheBound() {
+        log.addRecords(10, 100, 100);
+        log.start = 10;
+        LatestRecords.Result all = latest("V20", 50, PLENTY, log);
+        assertThat(places(all)).hasSize(11).startsWith("0:209").endsWith("0:20");
+        assertThat(all.stopped()).isEqualTo("end");
+        assertThat(all.scannedRecords()).isEqualTo(200);
+
+        LatestRecords.Result bounded = latest("V20", 50, new Bounds(55, 1 << 20, 5), log);
+        assertThat(places(bounded)).hasSize(10);
+        assertThat(bounded.stopped()).isEqualTo("bound");
+    }
+
+    @Test
+    void aTextThatOverlapsItselfIsFound() {
+        assertThat(new TextFilter("aabaac").isIn(Bytes.ofText("aabaabAAC"))).isTrue();
+        assertThat(new TextFilter("aabaac").isIn(Bytes.ofText("aabaabaab"))).isFalse();
     }
 }

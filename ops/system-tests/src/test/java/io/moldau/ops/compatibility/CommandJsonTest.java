@@ -80,6 +80,7 @@ class CommandJsonTest {
         ask("configs show", "topic orders");
         ask("configs unset", "topic orders segment.ms");
         ask("topics alter", "orders -p 2");
+        ask("topics delete-records", "orders -p 0 --before-offset 0 --execute");
     }
 
     private void groups() throws IOException {
@@ -118,6 +119,9 @@ class CommandJsonTest {
         ask("acls remove", "User:alice --topic orders");
         ask("users add", "alice");
         ask("users list", "");
+        ask("quotas set", "--user alice producer_byte_rate=1000");
+        ask("quotas list", "");
+        ask("quotas unset", "--user alice producer_byte_rate");
         ask("users remove", "alice");
     }
 

@@ -8,16 +8,19 @@ import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.ClusterImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.ops.cli.Tool;
 import io.moldau.ops.clients.ClientScript;
 import io.moldau.ops.clients.ClientTools;
 import io.moldau.ops.json.Json;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,28 +51,41 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a person does in the console, done by a browser without a window: `clients/js/console_tasks.cjs` has the tasks.
 /// The cluster has three nodes of which one is gone, so a partition is offline and others lack a replica; a group whose
-/// only member hangs; and a producer at work. Pictures of all pages are left in `target/console-screenshots`.
+/// only member hangs; a group of every other kind; and a producer at work. Pictures of all pages are left in
+/// `target/console-screenshots`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path PICTURES = Path.of("target/console-screenshots").toAbsolutePath();
 
+    /// Id, type, state, members and lag.
+    private static final List<String> GROUPS = List.of(
+            "billing classic Stable 1 158",
+            "connect-a classic Stable 1 0",
+            "flink classic Empty 0 0",
+            "modern consumer Stable 1 1",
+            "wordcount streams Stable 1 2",
+            "workers share Stable 1 0");
+
     private static final int ORDERS = 200;
     private static final long FIRST_MS = 1_700_000_000_000L;
+
+    private static final String JSON =
+            "{\"id\":12345678901234567890,\"price\":1.10,\"note\":\"<b>a, {b}: \\\"c\\\"</b>\",\"tags\":[]}";
 
     private final AtomicBoolean over = new AtomicBoolean();
 
     private @Nullable ThreeNodes nodes;
     private @Nullable KafkaConsumer<byte[], byte[]> hanging;
+    private @Nullable GroupsOfEveryKind groups;
     private @Nullable Thread load;
 
     @BeforeAll
     void aClusterInTrouble(@TempDir Path folder) throws Exception {
         // Before anything is started.
         ClientTools.chromium();
-        ThreeNodes three = ThreeNodes.start(
-                folder, Map.of("group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "3"));
+        ThreeNodes three = ThreeNodes.start(folder, GroupsOfEveryKind.NODE_SETTINGS);
         nodes = three;
         try (var admin = Admin.create(Map.of("bootstrap.servers", three.bootstrap()))) {
             admin.createTopics(List.of(
@@ -84,6 +100,7 @@ class ConsoleIT {
         }
         fill(three);
         hanging = hang(three);
+        groups = new GroupsOfEveryKind(three);
         three.stop(3);
         Await.until(
                 "the broker that left is missed",
@@ -91,6 +108,14 @@ class ConsoleIT {
                 () -> !cluster(three).isUnfenced(3)
                         && partition(three, "orders", 0).isr().size() == 2,
                 () -> cluster(three).brokers() + "\n" + partition(three, "orders", 0));
+        for (int node : List.of(1, 2)) {
+            Await.until(
+                    "node " + node + " describes every group",
+                    PATIENCE,
+                    () -> summaries(get(node, "groups").get("groups"), "groupId", "lagRecords")
+                            .equals(GROUPS),
+                    () -> get(node, "groups").toString());
+        }
         load = Thread.ofPlatform().name("load").start(() -> produce(three));
     }
 
@@ -140,12 +165,13 @@ class ConsoleIT {
                         producer,
                         new ProducerRecord<>("orders", 1, FIRST_MS + i, bytes("many-" + i), bytes("x".repeat(50))));
             }
+            send(producer, new ProducerRecord<>("orders", 2, FIRST_MS + 1_000_000, bytes("json"), bytes(JSON)));
             send(producer, new ProducerRecord<>("payments", 0, bytes("p"), bytes("paid")));
         }
     }
 
     private static void send(KafkaProducer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> record) {
-        producer.send(record, (metadata, failure) -> {
+        var _ = producer.send(record, (metadata, failure) -> {
             if (failure != null) {
                 throw new IllegalStateException("a record was not taken", failure);
             }
@@ -157,6 +183,7 @@ class ConsoleIT {
         var settings = new HashMap<String, Object>(
                 Map.of("bootstrap.servers", nodes.bootstrap(), "group.id", "billing", "client.id", "billing-worker"));
         settings.put("enable.auto.commit", "false");
+        settings.put("max.poll.interval.ms", "3600000");
         var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.subscribe(List.of("orders"));
         while (consumer.assignment().isEmpty()) {
@@ -165,7 +192,7 @@ class ConsoleIT {
         consumer.commitSync(Map.of(
                 new org.apache.kafka.common.TopicPartition("orders", 0), new OffsetAndMetadata(42),
                 new org.apache.kafka.common.TopicPartition("orders", 1), new OffsetAndMetadata(3_000),
-                new org.apache.kafka.common.TopicPartition("orders", 2), new OffsetAndMetadata(0)));
+                new org.apache.kafka.common.TopicPartition("orders", 2), new OffsetAndMetadata(1)));
         return consumer;
     }
 
@@ -187,6 +214,9 @@ class ConsoleIT {
         if (hanging != null) {
             hanging.close();
         }
+        if (groups != null) {
+            groups.close();
+        }
         if (nodes != null) {
             nodes.close();
         }
@@ -201,28 +231,70 @@ class ConsoleIT {
     }
 
     @Test
-    void whicheverNodeIsAskedTellsTheSameOfAGroup() throws Exception {
-        JsonNode first = group(1);
-        JsonNode second = group(2);
-        for (String field : List.of("state", "coordinator", "assignor", "lagRecords", "members")) {
-            assertThat(second.get(field)).as(field).isEqualTo(first.get(field));
-        }
-        assertThat(first.get("lagRecords").asLong()).isEqualTo(ORDERS - 42);
-        for (int i = 0; i < 3; i++) {
-            for (String field : List.of("topic", "partition", "committedOffset", "endOffset", "lagRecords", "member")) {
-                assertThat(second.get("partitions").get(i).get(field))
-                        .as(field)
-                        .isEqualTo(first.get("partitions").get(i).get(field));
+    void everyNodeDescribesAGroupAlike() {
+        for (String id : List.of("billing", "connect-a", "flink", "modern", "wordcount", "workers")) {
+            JsonNode first = get(1, "groups/" + id);
+            JsonNode second = get(2, "groups/" + id);
+            for (String field : List.of("state", "kind", "coordinator", "assignor", "lagRecords", "members")) {
+                assertThat(second.get(field)).as("%s of %s", field, id).isEqualTo(first.get(field));
             }
+            for (String field : List.of("partition", "committedOffset", "endOffset", "lagRecords", "member")) {
+                assertThat(second.get("partitions").findValues(field))
+                        .as("%s of %s", field, id)
+                        .isEqualTo(first.get("partitions").findValues(field));
+            }
+        }
+        for (int node : List.of(1, 2)) {
+            assertThat(get(node, "groups/flink").get("lagSeconds").asText()).isEqualTo("0");
+            assertThat(get(node, "groups/wordcount").at("/members/0/partitions").asInt())
+                    .isEqualTo(1);
         }
     }
 
-    private JsonNode group(int node) throws Exception {
-        URI uri = URI.create(Objects.requireNonNull(nodes).adminUrl(node) + "/api/v1/groups/billing");
-        try (var client = HttpClient.newHttpClient()) {
-            var answer = client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-            return new ObjectMapper().readTree(answer.body());
+    @Test
+    void commandsDescribeTheGroupsAsTheNodesDo() throws Exception {
+        JsonNode described = new ObjectMapper()
+                .readTree(run(0, "groups describe billing connect-a flink modern wordcount workers --json"));
+        assertThat(summaries(described.get("groups"), "group", "lag")).isEqualTo(GROUPS);
+        assertThat(run(1, "groups describe nothing connect-a"))
+                .contains("group connect-a, Kafka Connect, state Stable", "group nothing");
+        assertThat(run(0, "explain group connect-a")).startsWith("ok: ");
+        assertThat(run(1, "doctor --node " + Objects.requireNonNull(nodes).adminUrl(1)))
+                .contains("payments-2 is offline")
+                .doesNotContain("connect-a", "flink");
+    }
+
+    private String run(int status, String command) {
+        var out = new StringWriter();
+        var error = new StringWriter();
+        String[] words = (command + " -b " + Objects.requireNonNull(nodes).bootstrap()).split(" ", -1);
+        int ended = Tool.run(
+                InputStream.nullInputStream(), new PrintWriter(out, true), new PrintWriter(error, true), words);
+        assertThat(ended).as("%s%s", out, error).isEqualTo(status);
+        return out.toString() + error;
+    }
+
+    private static List<String> summaries(JsonNode groups, String id, String lag) {
+        return groups.valueStream()
+                .map(group -> {
+                    JsonNode members = group.get("members");
+                    return String.join(
+                            " ",
+                            group.get(id).asText(),
+                            group.get("type").asText(),
+                            group.get("state").asText(),
+                            members.isArray() ? Integer.toString(members.size()) : members.asText(),
+                            group.get(lag).asText());
+                })
+                .toList();
+    }
+
+    private JsonNode get(int node, String path) {
+        URI uri = URI.create(Objects.requireNonNull(nodes).adminUrl(node) + "/api/v1/" + path);
+        try (InputStream body = uri.toURL().openStream()) {
+            return new ObjectMapper().readTree(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -230,7 +302,19 @@ class ConsoleIT {
     @Timeout(value = 11, unit = TimeUnit.MINUTES)
     List<DynamicTest> tasks() throws Exception {
         Files.createDirectories(PICTURES);
-        var facts = Map.of("orders", ORDERS, "firstMs", FIRST_MS, "stopped", 3, "offline", "payments-2");
+        var facts = Map.of(
+                "orders",
+                ORDERS,
+                "firstMs",
+                FIRST_MS,
+                "stopped",
+                3,
+                "offline",
+                "payments-2",
+                "json",
+                JSON,
+                "longForm",
+                Boolean.getBoolean("moldau.long"));
         List<String> lines = ClientScript.node("console_tasks.cjs")
                 .run(Objects.requireNonNull(nodes).adminUrl(1), PICTURES.toString(), Json.line(facts));
         return lines.stream()

@@ -125,7 +125,7 @@ final class NodeFaults {
                 "a group has records to read, and nobody reads",
                 Fault.NONE,
                 "`explain group`, `doctor`",
-                List.of("Group idle does not progress: it has no members", "1 record to read", "group.id=idle"),
+                List.of("Group idle only stores offsets: it has no members", "1 record to read", "group.id=idle"),
                 stages -> {
                     topicWithRecords(stages, "unread", 1);
                     commit(stages.node().wire(), "idle", "unread", 0);
