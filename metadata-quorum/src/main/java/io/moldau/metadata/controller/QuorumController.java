@@ -268,7 +268,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
             List<MetadataRecord> founding =
                     Bootstrap.records(clusterId, parts.settings(), quorum.foundingLevel(), parts.random());
             MetadataImage adopted = quorum.adoptedImage();
-            records.addAll(adopted == null ? founding : Bootstrap.adopting(founding, adopted));
+            records.addAll(adopted == null ? founding : Bootstrap.adopting(founding, adopted, image.openTransaction()));
         }
         records.add(MetadataHistory.activation(Uuid.random(parts.random()), image.offset()));
         return records;

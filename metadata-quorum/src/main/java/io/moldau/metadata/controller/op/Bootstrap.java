@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// The first records of a new cluster.
 public final class Bootstrap {
@@ -61,13 +62,19 @@ public final class Bootstrap {
     ///
     /// @param founding what a new cluster would begin with. Its identity, its users and the levels of its
     ///     formats are kept; the other features stay as they were in Kafka
-    public static List<MetadataRecord> adopting(List<MetadataRecord> founding, MetadataImage adopted) {
+    /// @param interrupted the records of an attempt that an earlier leader did not finish. Its incarnation is
+    ///     reused, because voters read theirs from the first batch of the log
+    public static List<MetadataRecord> adopting(
+            List<MetadataRecord> founding, MetadataImage adopted, List<MetadataRecord> interrupted) {
         var records = new ArrayList<MetadataRecord>();
         records.add(MetadataRecords.beginTransaction("adoption of an Apache Kafka cluster"));
+        records.add(Stream.concat(interrupted.stream(), founding.stream())
+                .filter(MetadataRecord::hasCluster)
+                .findFirst()
+                .orElseThrow());
         Set<String> formats = Set.of(MoldauVersion.FEATURE, FeaturesImage.METADATA_VERSION);
         for (MetadataRecord record : founding) {
-            if (record.hasCluster()
-                    || record.hasUserScramCredential()
+            if (record.hasUserScramCredential()
                     || formats.contains(record.getFeatureLevel().getName())) {
                 records.add(record);
             }

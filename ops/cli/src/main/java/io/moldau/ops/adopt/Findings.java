@@ -46,6 +46,10 @@ public final class Findings {
         return List.copyOf(found);
     }
 
+    boolean has(String kind) {
+        return found.stream().anyMatch(finding -> finding.kind().equals(kind));
+    }
+
     public boolean blocked() {
         return found.stream().anyMatch(Finding::blocks);
     }

@@ -58,7 +58,7 @@ final class KraftReplay {
             findings.block(
                     "unknown_record",
                     "Kafka's metadata log has a record that Moldau cannot apply: " + e.getMessage() + ".",
-                    "Moldau reads the metadata of Apache Kafka 3.7 to 4.4. Use MirrorMaker 2 for other versions and"
+                    "Moldau reads the metadata of Apache Kafka up to 4.4. Use MirrorMaker 2 for other versions and"
                             + " distributions.");
         }
     }

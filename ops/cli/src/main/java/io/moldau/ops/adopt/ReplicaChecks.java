@@ -72,7 +72,8 @@ final class ReplicaChecks {
                             + " log directories, and not all of them are in log.dirs.",
                     "List all of them. If a disk is lost, start Kafka once without it.");
         }
-        if (logDirs.values().stream().anyMatch(it -> !Files.exists(it.resolve(CleanShutdownMarker.FILE_NAME)))) {
+        if (!findings.has("running")
+                && logDirs.values().stream().anyMatch(it -> !Files.exists(it.resolve(CleanShutdownMarker.FILE_NAME)))) {
             findings.warn(
                     "unclean_shutdown",
                     "This broker has not shut down cleanly. Moldau will recover its logs, and a partition with no"

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,8 +46,11 @@ final class AdoptCommand implements Callable<Integer> {
     private final LogStorage storage = new NioLogStorage();
     private final Findings findings = new Findings();
 
-    @Parameters(paramLabel = "FILE", description = "The node's server.properties.")
-    private Path file = Path.of("");
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The node's server.properties; not needed if environment variables configure the node.")
+    private @Nullable Path file;
 
     @Option(names = "--check", description = "Dry run: report all problems and change nothing. Kafka may be running.")
     private boolean check;
@@ -66,12 +70,12 @@ final class AdoptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!Files.isReadable(file)) {
+        if (file != null && !Files.isReadable(file)) {
             throw new ToolException(file + " cannot be read.", "Give the path of the node's server.properties.");
         }
         try {
             NodeSettings.Loaded settings = NodeSettings.load(
-                    Optional.of(file), overrides, context.machine().environment());
+                    Optional.ofNullable(file), overrides, context.machine().environment());
             KafkaNode node = KafkaNode.of(settings.settings());
             var handover = new Handover(storage, node);
             AdoptionReport report = undo ? undo(handover) : adopt(handover, node, settings);

@@ -10,6 +10,7 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.LongForm;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +159,13 @@ class AdoptIT {
                 broker.startMoldau();
                 broker.awaitOutput("is a KRaft controller of Apache Kafka");
             }
-            cluster.stop(STOPPED);
+            controller.stop(STOPPED);
+            try (var _ = emptyControllerInPlaceOf(controller)) {
+                for (Member broker : cluster.brokers()) {
+                    assertThat(broker.awaitExit()).isNotZero();
+                    assertThat(broker.output()).contains("older than what this node had seen under Apache Kafka");
+                }
+            }
             controller.run("3. Adopt").succeeded();
 
             for (Member member : cluster.members()) {
@@ -171,6 +178,20 @@ class AdoptIT {
             tenant.assertUnchanged();
             tenant.assertClientsContinue();
         }
+    }
+
+    private NodeProcess emptyControllerInPlaceOf(Member controller) throws Exception {
+        return NodeProcess.startWithFile(Files.write(
+                folder.resolve("empty.properties"),
+                List.of(
+                        "process.roles=controller",
+                        "node.id=1",
+                        "admin.listener=",
+                        "log.dirs=" + folder.resolve("empty"),
+                        "moldau.cluster.id=" + MigratingCluster.CLUSTER_ID,
+                        "listeners=CONTROLLER://127.0.0.1:" + controller.controllerPort,
+                        "controller.listener.names=CONTROLLER",
+                        "controller.quorum.voters=1@127.0.0.1:" + controller.controllerPort)));
     }
 
     private Ran newBrokerOf(Member controller) throws Exception {
