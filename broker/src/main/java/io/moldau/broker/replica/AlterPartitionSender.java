@@ -197,7 +197,7 @@ public final class AlterPartitionSender implements IsrProposals {
                 return true;
             }
             case INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED -> {
-                LOG.info(
+                LOG.debug(
                         "ISR not changed partition={} wanted={} error={}",
                         partition.topicPartition(),
                         proposal.brokerIds(),

@@ -135,7 +135,7 @@ public final class AdministeredNode implements AutoCloseable {
                 }
                 found.complete(problems);
             } catch (RuntimeException e) {
-                LOG.warn("looking whether clients reach this node failed", e);
+                LOG.warn("The check of the advertised listeners failed", e);
                 found.completeExceptionally(e);
             }
         });

@@ -130,7 +130,7 @@ public final class Loggers implements ILoggerFactory, LogLevels {
             case "FATAL", "OFF" -> SILENT;
             case "TRACE", "DEBUG", "INFO", "WARN", "ERROR" ->
                 Level.valueOf(name).toInt();
-            default -> throw new IllegalArgumentException("'" + level + "' is no log level; take one of " + NAMES);
+            default -> throw new IllegalArgumentException("'" + level + "' is not a log level; use one of " + NAMES);
         };
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.Node;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Errors;
 import io.moldau.ops.AdministeredNode;
+import io.moldau.ops.NodeSettings;
 import io.moldau.ops.client.RawClient;
 import io.moldau.ops.logging.LoggingProvider;
 import io.moldau.wire.message.ApiVersionsRequestData;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Starts a node on free ports of the loopback interface, lets a client use it, and stops it.
 ///
@@ -59,7 +61,7 @@ final class TrainingRun {
     /// @param words the folder for the node's data, which must not exist yet
     public static void main(String[] words) throws IOException, InterruptedException {
         LoggingProvider.use();
-        var config = NodeConfig.fromProperties(Map.of(
+        var overrides = Map.of(
                 "listeners",
                 "PLAINTEXT://127.0.0.1:0",
                 "admin.listener",
@@ -67,7 +69,8 @@ final class TrainingRun {
                 "log.retention.ms",
                 "-1",
                 "log.dirs",
-                Path.of(words[0]).toAbsolutePath().toString()));
+                Path.of(words[0]).toAbsolutePath().toString());
+        var config = NodeConfig.fromProperties(NodeSettings.of(Optional.empty(), overrides, Map.of()));
         try (var node = AdministeredNode.start(config, "training")) {
             node.node().awaitReady(READY_TIMEOUT);
             try (var client = new RawClient(clientPort(node.node()))) {

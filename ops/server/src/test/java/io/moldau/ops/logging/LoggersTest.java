@@ -80,7 +80,7 @@ class LoggersTest {
     void aLevelThatIsNoneIsNamed() {
         settings.setProperty("level", "loud");
         assertThatThrownBy(this::loggers)
-                .hasMessageContaining("'loud' is no log level")
+                .hasMessageContaining("'loud' is not a log level")
                 .hasMessageContaining("WARN");
     }
 
