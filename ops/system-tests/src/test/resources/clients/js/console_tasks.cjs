@@ -145,14 +145,14 @@ const PAGES = [
       const text = await page.textContent('#wrong');
       return text.includes(`${facts.offline} is offline`) ? text : null;
     });
-    if (!said.includes(`broker ${facts.stopped} is registered and does not serve`)) throw new Error(said);
+    if (!said.includes(`broker ${facts.stopped} is registered but offline`)) throw new Error(said);
     await page.click('#pages a[data-page=topics]');
     await page.click('#topics a:has-text("payments")');
     await page.waitForSelector('#gaps:has-text("payments-2 has no leader")');
     await page.click('.tabs a:has-text("Partitions")');
     await page.click('button[aria-label="Explain partition 2"]');
     const why = await until('the reason', async () => (await page.textContent('#why')) || null);
-    for (const part of ['payments-2 is offline', 'none of its replicas is on a broker that serves', `broker ${facts.stopped} is registered and does not serve (fenced)`, 'Start it']) {
+    for (const part of ['payments-2 is offline', 'none of its replicas is on an online broker', `broker ${facts.stopped} is registered but offline (fenced)`, 'Start it']) {
       if (!why.includes(part)) throw new Error(`"${part}" is not in: ${why}`);
     }
     equal(true, await page.evaluate(() => document.activeElement.id === 'why-heading'), 'the focus is at the reason');

@@ -31,9 +31,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "acls",
         description = {
-            "Lists, adds and removes access rights (ACLs).",
+            "Lists, adds and removes ACLs.",
             "",
-            "They hold where the cluster has an authorizer; without one everybody may do everything."
+            "ACLs apply only if the cluster has an authorizer; without one every client may do" + " everything."
         },
         footer = {
             "",
@@ -73,7 +73,7 @@ final class AclsCommand {
         @Option(names = "--cluster", description = "The cluster itself.")
         private boolean cluster;
 
-        @Option(names = "--prefixed", description = "All names that begin with the ones given.")
+        @Option(names = "--prefixed", description = "Treat the names as prefixes.")
         private boolean prefixed;
 
         List<ResourcePattern> patterns() {
@@ -103,7 +103,7 @@ final class AclsCommand {
     /// `moldau acls list`
     @Command(
             name = "list",
-            description = "Lists rights; all, or those of a principal or about a resource.",
+            description = "Lists ACLs: all, or those of a principal or resource.",
             footer = {
                 "",
                 "Examples:",
@@ -129,7 +129,7 @@ final class AclsCommand {
                     principal == null ? null : user(principal), null, AclOperation.ANY, AclPermissionType.ANY);
             List<AclBinding> acls = new ArrayList<>();
             resources.filters(entry).forEach(filter -> acls.addAll(cluster.acls(filter)));
-            print(json("acls", acls), acls.isEmpty() ? "There are no such rights." : text(acls));
+            print(json("acls", acls), acls.isEmpty() ? "No ACLs match." : text(acls));
             return DONE;
         }
     }
@@ -138,7 +138,7 @@ final class AclsCommand {
     @Command(
             name = "add",
             description = {
-                "Lets a principal do something, or forbids it.",
+                "Adds ACLs that allow or deny operations to a principal.",
                 "",
                 "Operations: all, read, write, create, delete, alter, describe, describe_configs, alter_configs,"
                         + " cluster_action, idempotent_write. A producer needs write and describe of its topic, a"
@@ -153,24 +153,24 @@ final class AclsCommand {
             })
     static final class Add extends ClusterCommand {
 
-        @Parameters(paramLabel = "PRINCIPAL", description = "User:NAME, or 'User:*' for everybody.")
+        @Parameters(paramLabel = "PRINCIPAL", description = "User:NAME, or 'User:*' for all users.")
         private String principal = "";
 
-        @Option(names = "--allow", split = ",", paramLabel = "OPERATION", description = "What it may do.")
+        @Option(names = "--allow", split = ",", paramLabel = "OPERATION", description = "Operations to allow.")
         private List<String> allowed = List.of();
 
         @Option(
                 names = "--deny",
                 split = ",",
                 paramLabel = "OPERATION",
-                description = "What it must not do, whatever else allows it.")
+                description = "Operations to deny; this overrides any allow.")
         private List<String> denied = List.of();
 
         @Option(
                 names = "--host",
                 paramLabel = "ADDRESS",
                 defaultValue = ANY_HOST,
-                description = "Only from this address (default: from everywhere).")
+                description = "Only from this address (default: any).")
         private String host = ANY_HOST;
 
         @Mixin
@@ -184,12 +184,12 @@ final class AclsCommand {
         void check() {
             if (allowed.isEmpty() && denied.isEmpty()) {
                 throw new ToolException(
-                        "Nothing was said that " + principal + " may do.",
+                        "No operations were given that " + principal + " may do.",
                         "Add --allow or --deny with operations, such as --allow read,describe.");
             }
             if (resources.patterns().isEmpty()) {
                 throw new ToolException(
-                        "Nothing was said about what " + principal + " may use.",
+                        "No resources were given that " + principal + " may use.",
                         "Add --topic, --group, --transactional-id or --cluster.");
             }
             bindings();
@@ -199,9 +199,7 @@ final class AclsCommand {
         int run(Cluster cluster) {
             List<AclBinding> bindings = bindings();
             cluster.addAcls(bindings);
-            print(
-                    json("added", bindings),
-                    "Added: " + Words.count(bindings.size(), "right") + ".\n\n" + text(bindings));
+            print(json("added", bindings), "Added: " + Words.count(bindings.size(), "ACL") + ".\n\n" + text(bindings));
             return DONE;
         }
 
@@ -223,7 +221,7 @@ final class AclsCommand {
     /// `moldau acls remove`
     @Command(
             name = "remove",
-            description = "Takes rights of a principal away, with all operations or the ones named.",
+            description = "Removes a principal's ACLs, for all operations or the named ones.",
             footer = {
                 "",
                 "Examples:",
@@ -239,7 +237,7 @@ final class AclsCommand {
         @Option(names = "--operation", split = ",", paramLabel = "OPERATION", description = "Only these operations.")
         private List<String> operations = List.of();
 
-        @Option(names = "--dry-run", description = "Only show what would go.")
+        @Option(names = "--dry-run", description = "Only show what would be removed.")
         private boolean dryRun;
 
         @Mixin
@@ -267,8 +265,8 @@ final class AclsCommand {
             print(
                     json("removed", gone),
                     gone.isEmpty()
-                            ? principal + " has no such rights."
-                            : done + Words.count(gone.size(), "right") + ".\n\n" + text(gone));
+                            ? principal + " has no matching ACLs."
+                            : done + Words.count(gone.size(), "ACL") + ".\n\n" + text(gone));
             return DONE;
         }
     }
@@ -276,7 +274,8 @@ final class AclsCommand {
     private static String user(String principal) {
         if (!principal.matches("[A-Za-z]+:.+")) {
             throw new ToolException(
-                    "'" + principal + "' is no principal.", "Write User:" + principal + ", or 'User:*' for everybody.");
+                    "'" + principal + "' is not a principal.",
+                    "Write User:" + principal + ", or 'User:*' for all users.");
         }
         return principal;
     }
@@ -285,8 +284,8 @@ final class AclsCommand {
         AclOperation operation = AclOperation.fromString(text.strip().toUpperCase(Locale.ROOT));
         if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
             throw new ToolException(
-                    "'" + text + "' is no operation.",
-                    "Take one of "
+                    "'" + text + "' is not an operation.",
+                    "Use one of "
                             + Arrays.stream(AclOperation.values())
                                     .filter(known -> known != AclOperation.UNKNOWN && known != AclOperation.ANY)
                                     .map(AclsCommand::word)

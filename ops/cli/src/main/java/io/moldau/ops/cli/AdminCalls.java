@@ -60,7 +60,7 @@ public record AdminCalls(
         try {
             return answer.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("an answer is left out", e);
+            LOG.debug("a response is missing", e);
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -88,7 +88,7 @@ public record AdminCalls(
                     ? new ToolException(feature.absence().formatted(asked, what), feature.remedy())
                     : explained(what, cause);
         } catch (TimeoutException e) {
-            throw unreachable(what, "no answer came");
+            throw unreachable(what, "no response was received");
         } catch (InterruptedException e) {
             throw interrupted(what);
         }
@@ -100,7 +100,7 @@ public record AdminCalls(
         return switch (cause) {
             case UnsupportedEndpointTypeException _ ->
                 new ToolException(
-                        "The node at " + asked + " plays the other role: " + reason,
+                        "The node at " + asked + " has the other role: " + reason,
                         "Give brokers with --bootstrap-server and controllers with --bootstrap-controller.");
             case SslAuthenticationException _ -> tlsFailure(asked, cause);
             case UnsupportedSaslMechanismException _ ->
@@ -118,50 +118,51 @@ public record AdminCalls(
                         "Check sasl.mechanism and the credentials in sasl.jaas.config, in --command-config or the profile.");
             case AuthorizationException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason, "Ask for the rights, or use another principal.");
+                        "The cluster rejected " + what + ": " + reason, "Ask for an ACL, or use another principal.");
             case UnsupportedVersionException _ ->
                 new ToolException(
                         "The cluster does not support " + what + ": " + reason,
-                        "The voters of a quorum with controller.quorum.voters are fixed. If that is not it: a controller's"
-                                + " address belongs to --bootstrap-controller, a broker's to --bootstrap-server.");
+                        "The voters of a quorum with controller.quorum.voters are fixed. Otherwise, check that a"
+                                + " controller's address goes to --bootstrap-controller and a broker's to"
+                                + " --bootstrap-server.");
             case UnknownTopicOrPartitionException _, InvalidTopicException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason,
+                        "The cluster rejected " + what + ": " + reason,
                         "'moldau topics list --internal' shows the names of all topics.");
             case TopicExistsException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason,
+                        "The cluster rejected " + what + ": " + reason,
                         "Use another name, 'moldau topics alter' to change it, or --if-not-exists.");
             case GroupIdNotFoundException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason, "'moldau groups list' shows the groups.");
+                        "The cluster rejected " + what + ": " + reason, "'moldau groups list' shows the groups.");
             case TransactionalIdNotFoundException _ ->
                 new ToolException(
-                        "The cluster cannot give " + what + ": " + reason,
+                        "The cluster cannot provide " + what + ": " + reason,
                         "'moldau explain transaction' without an id lists those that are known.");
             case GroupNotEmptyException _, UnknownMemberIdException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": the group has members: " + reason,
+                        "The cluster rejected " + what + ": the group has members: " + reason,
                         "Stop its consumers first; 'moldau groups describe' shows who they are.");
             case InvalidReplicationFactorException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason,
-                        "Take at most as many replicas as 'moldau brokers' shows, or start more brokers.");
+                        "The cluster rejected " + what + ": " + reason,
+                        "Use at most as many replicas as 'moldau brokers' shows, or start more brokers.");
             case InvalidConfigurationException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason,
+                        "The cluster rejected " + what + ": " + reason,
                         "'moldau configs show KIND NAME --all' shows keys and values.");
             case org.apache.kafka.common.errors.TimeoutException _ -> unreachable(what, reason);
             case RetriableException _ ->
                 new ToolException(
-                        "The cluster cannot give " + what + " now: " + reason,
-                        "Run the command again; 'moldau quorum status' tells whether there is a leader.");
+                        "The cluster cannot provide " + what + " now: " + reason,
+                        "Run the command again; 'moldau quorum status' shows whether there is a leader.");
             case ApiException _ ->
                 new ToolException(
-                        "The cluster refuses " + what + ": " + reason,
+                        "The cluster rejected " + what + ": " + reason,
                         ErrorRemedy.of(Errors.forCode(org.apache.kafka.common.protocol.Errors.forException(cause)
                                 .code())));
-            default -> new ToolException(what + " failed: " + cause, "The log of the asked node may tell more.");
+            default -> new ToolException(what + " failed: " + cause, "Check the node's log.");
         };
     }
 
@@ -197,6 +198,6 @@ public record AdminCalls(
                 nobody
                         ? "Check that a node runs there and that the address is a "
                                 + (asksControllers ? "controller's" : "broker's") + "; --timeout waits longer."
-                        : "It may still happen: look with 'moldau quorum status'. --timeout waits longer.");
+                        : "The request may still take effect. Check 'moldau quorum status'; --timeout waits longer.");
     }
 }

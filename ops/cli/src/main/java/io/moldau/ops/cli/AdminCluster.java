@@ -69,17 +69,16 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 final class AdminCluster implements Cluster {
 
     private static final AdminCalls.Feature NO_TRANSACTIONS = new AdminCalls.Feature(
-            "The brokers at %s keep no transactions: they do not serve what %s needs.",
-            "Ask a cluster whose brokers do; an idempotent producer needs no transaction.");
+            "The brokers at %s do not support transactions, which %s needs.",
+            "Use a cluster that does; an idempotent producer needs no transactions.");
     private static final AdminCalls.Feature NO_ACLS = new AdminCalls.Feature(
-            "The nodes at %s keep no access rights (ACLs), since they have no authorizer: they do not serve what %s"
-                    + " needs.",
-            "Everybody who reaches a listener may do everything there: bind it to an address that only friends reach,"
-                    + " or use brokers with an authorizer (authorizer.class.name).");
+            "The nodes at %s have no authorizer, so they do not support ACLs, which %s needs.",
+            "Every client that reaches a listener may do everything: bind it to a trusted network, or"
+                    + " configure an authorizer (authorizer.class.name).");
     private static final AdminCalls.Feature NO_USERS = new AdminCalls.Feature(
-            "The nodes at %s keep no SCRAM credentials: they do not serve what %s needs.",
-            "Everybody who reaches a listener is let in: bind it to an address that only friends reach, or use brokers"
-                    + " with a SASL listener.");
+            "The nodes at %s do not support SCRAM credentials, which %s needs.",
+            "Every client that reaches a listener is accepted: bind it to a trusted network, or"
+                    + " configure a SASL listener.");
 
     private final Admin admin;
     private final AdminCalls calls;
@@ -568,18 +567,18 @@ final class AdminCluster implements Cluster {
     @Override
     public Collection<AclBinding> acls(AclBindingFilter which) {
         return calls.feature(
-                NO_ACLS, "the list of rights", admin.describeAcls(which).values());
+                NO_ACLS, "the list of ACLs", admin.describeAcls(which).values());
     }
 
     @Override
     public void addAcls(Collection<AclBinding> acls) {
-        calls.feature(NO_ACLS, "new rights", admin.createAcls(acls).all());
+        calls.feature(NO_ACLS, "new ACLs", admin.createAcls(acls).all());
     }
 
     @Override
     public Collection<AclBinding> removeAcls(Collection<AclBindingFilter> which) {
         return calls.feature(
-                NO_ACLS, "the removal of rights", admin.deleteAcls(which).all());
+                NO_ACLS, "the removal of ACLs", admin.deleteAcls(which).all());
     }
 
     @Override

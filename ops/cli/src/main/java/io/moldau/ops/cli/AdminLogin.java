@@ -27,11 +27,11 @@ record AdminLogin(String authorization, String missing) {
         }
         String protocol = ClientSettings.protocol(client);
         if (!protocol.startsWith("SASL_")) {
-            return nothing("this command has no user");
+            return nothing("this command has no credentials");
         }
         String mechanism = client.getProperty(SaslConfigs.SASL_MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM);
         if (!mechanism.equals("PLAIN") && !mechanism.startsWith("SCRAM-")) {
-            return nothing("nobody can log in there by " + mechanism);
+            return nothing("an admin listener does not accept " + mechanism);
         }
         return byPassword(mechanism, client.getProperty(SaslConfigs.SASL_JAAS_CONFIG, ""));
     }
@@ -50,7 +50,7 @@ record AdminLogin(String authorization, String missing) {
             return nothing(SaslConfigs.SASL_JAAS_CONFIG + " has no user and password");
         }
         if (Boolean.parseBoolean(entry.option("tokenauth"))) {
-            return nothing("nobody can log in there by a delegation token");
+            return nothing("an admin listener does not accept a delegation token");
         }
         byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return new AdminLogin("Basic " + Base64.getEncoder().encodeToString(pair), "");

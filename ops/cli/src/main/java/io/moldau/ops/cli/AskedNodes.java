@@ -48,12 +48,12 @@ record AskedNodes(Machine machine, Properties client, List<URI> named) {
             if (answer.status() == 200) {
                 findings.addAll(read(node, answer.body()));
             } else if (isRefused(answer)) {
-                findings.add(refused(node, "tell of its replica", answer));
+                findings.add(refused(node, "report on its replica", answer));
             } else if (!named.isEmpty()) {
                 findings.add(Finding.warning(
-                        "The node at " + node + " does not tell of its replica: "
+                        "The node at " + node + " does not report on its replica: "
                                 + (answer.status() == 0 ? answer.body() : "status " + answer.status()) + ".",
-                        "Does the node run, and is that its admin.listener?"));
+                        "Check that the node is running and that this is its admin.listener."));
             }
         }
         return findings;
@@ -71,23 +71,22 @@ record AskedNodes(Machine machine, Properties client, List<URI> named) {
         String remedy;
         AdminLogin login = AdminLogin.of(client);
         if (answer.status() == NO_RIGHT) {
-            cause = "it does not let this command see that (status " + NO_RIGHT + ")";
-            remedy = "With an authorizer the user needs DESCRIBE on the topic. From another machine somebody has to"
-                    + " log in: the node needs users with passwords, or admin.token.";
+            cause = "this command is not authorized (status " + NO_RIGHT + ")";
+            remedy = "With an authorizer the user needs DESCRIBE on the topic. Requests from another machine"
+                    + " must authenticate: the node needs users with passwords, or admin.token.";
         } else if (!login.missing().isEmpty()) {
-            cause = "it wants a login, and " + login.missing();
-            remedy = "Put a user and his password, for PLAIN or SCRAM, or the node's admin.token into the file of"
-                    + " --command-config.";
+            cause = "it requires authentication, and " + login.missing();
+            remedy = "Put a username and password, for PLAIN or SCRAM, or the node's admin.token into the"
+                    + " --command-config file or the profile.";
         } else if (!named.contains(node)) {
-            cause = "it wants a login, and no password goes to an address that was only guessed";
+            cause = "it requires authentication, and no password is sent to an address that was only guessed";
             remedy = "If that node belongs to this cluster, name it with --node.";
         } else if (!AdminLogin.isPrivate(node)) {
-            cause = "it wants a login, and no password goes to another machine by plain HTTP";
-            remedy = "Run the command on the node's machine, or name a proxy that speaks https, or a tunnel's end on"
-                    + " this machine.";
+            cause = "it requires authentication, and no password is sent to another machine over plain HTTP";
+            remedy = "Run the command on the node's machine, or name an HTTPS proxy or the local end of a" + " tunnel.";
         } else {
-            cause = "it refuses the login of --command-config";
-            remedy = "It takes the users of its listeners with their passwords, and its admin.token.";
+            cause = "it rejected the credentials of --command-config";
+            remedy = "It accepts the users of its listeners with their passwords, and its admin.token.";
         }
         return Finding.warning("The node at " + node + " does not " + what + ": " + cause + ".", remedy);
     }
@@ -97,8 +96,8 @@ record AskedNodes(Machine machine, Properties client, List<URI> named) {
             return JsonText.read(body) instanceof Map<?, ?> answer ? Finding.read(answer.get("findings")) : List.of();
         } catch (IllegalArgumentException e) {
             return List.of(Finding.warning(
-                    "What answers at " + node + " is no node of Moldau: " + e.getMessage() + ".",
-                    "Its admin listener is told when the node starts."));
+                    "The server at " + node + " is not a Moldau node: " + e.getMessage() + ".",
+                    "A node prints its admin listener when it starts."));
         }
     }
 }

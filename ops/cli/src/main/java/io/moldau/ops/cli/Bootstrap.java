@@ -63,9 +63,9 @@ public final class Bootstrap {
         }
         String option = asksControllers(properties) ? "--bootstrap-controller" : "--bootstrap-server";
         throw new ToolException(
-                "Nobody can be reached: " + String.join("; ", failures) + ".",
+                "No node can be reached: " + String.join("; ", failures) + ".",
                 "Start a node there ('moldau start'), check host, port and firewall, or name another address with "
-                        + option + ". --timeout was not waited for.");
+                        + option + ". The command did not wait for --timeout.");
     }
 
     /// Whether a client that begins at one of these addresses is sent to others that it does not reach.
@@ -85,14 +85,14 @@ public final class Bootstrap {
             for (Machine.Advertised broker : told) {
                 String failure = machine.dial(broker.host(), broker.port());
                 if (!failure.isEmpty()) {
-                    failures.add("broker " + broker.id() + " tells clients to come to " + broker.host() + ":"
-                            + broker.port() + ", where from here " + failure);
+                    failures.add("broker " + broker.id() + " advertises " + broker.host() + ":" + broker.port()
+                            + ", but from here " + failure);
                 }
             }
             return told.isEmpty() || failures.size() < told.size()
                     ? null
                     : new ToolException(
-                            "No broker can be reached, though " + address.strip() + " answers: "
+                            "No broker can be reached, though " + address.strip() + " responds: "
                                     + String.join("; ", failures) + ".",
                             "Set advertised.listeners of the brokers to addresses that clients reach.");
         }

@@ -20,8 +20,8 @@ final class BrokerHazards {
         } catch (ToolException e) {
             return List.of(Finding.warning(
                     "The hazards of broker " + broker + " are unknown: " + e.getMessage(),
-                    "They are read as its configs, which takes the right to describe the cluster's. --node with the"
-                            + " broker's admin listener shows them too."));
+                    "They are read as broker configs, which needs DESCRIBE_CONFIGS on the cluster. --node"
+                            + " with the broker's admin listener shows them too."));
         }
         List<Finding> findings = new ArrayList<>();
         for (Cluster.Setting setting : settings) {

@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "brokers",
         description = {
-            "Lists the brokers: where they listen, what they lead and carry, how large their logs are.",
+            "Lists the brokers with their listeners, leader and replica counts, and log sizes.",
             "",
-            "PREFERRED counts the partitions a broker would lead if every first replica led. A fenced broker is"
-                    + " registered and does not serve."
+            "PREFERRED counts the partitions for which a broker is the preferred leader. A fenced"
+                    + " broker is registered but offline."
         },
         footer = {"", "Examples:", "  moldau brokers", "  moldau brokers --bootstrap-server broker1:9092 --json"})
 final class BrokersCommand extends ClusterCommand {
@@ -102,7 +102,7 @@ final class BrokersCommand extends ClusterCommand {
     private static String table(List<Row> rows) {
         var table = new TextTable("ID", "STATE", "RACK", "LISTENERS", "LEADERS", "PREFERRED", "REPLICAS", "LOG SIZE");
         for (Row row : rows) {
-            String state = row.broker().fenced() ? "fenced" : "serves";
+            String state = row.broker().fenced() ? "fenced" : "online";
             table.row(
                     row.broker().id(),
                     row.broker().controller() ? state + ", controller" : state,

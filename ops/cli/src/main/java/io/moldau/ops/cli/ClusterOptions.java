@@ -23,19 +23,19 @@ public final class ClusterOptions {
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT",
-            description = "Brokers to ask, separated by commas (default: " + DEFAULT_SERVER + ").")
+            description = "Brokers to connect to, separated by commas (default: " + DEFAULT_SERVER + ").")
     private @Nullable String servers;
 
     @Option(
             names = {"-B", "--bootstrap-controller"},
             paramLabel = "HOST:PORT",
-            description = "Controllers to ask instead.")
+            description = "Controllers to connect to instead.")
     private @Nullable String controllers;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "Properties of Kafka's clients, such as those for TLS and SASL.")
+            description = "Kafka client properties, such as those for TLS and SASL.")
     private @Nullable Path config;
 
     @Option(

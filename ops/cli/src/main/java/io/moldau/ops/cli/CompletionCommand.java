@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// `moldau completion`: what a shell needs to complete commands and options.
 @Command(
         name = "completion",
-        description = "Prints a script that lets bash or zsh complete commands and options.",
+        description = "Prints a completion script for bash and zsh.",
         footer = {
             "",
             "Examples:",

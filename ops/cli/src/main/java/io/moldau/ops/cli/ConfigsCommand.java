@@ -18,12 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "configs",
         description = {
-            "Shows and changes settings of topics, of brokers, and of groups, log levels, and which metrics clients push,"
-                    + " while they run.",
+            "Shows and changes, at run time, the settings of topics, brokers and groups, log levels,"
+                    + " and client metrics subscriptions.",
             "",
-            "'broker default' means all brokers. 'logger ID' are the log levels of a broker: the name of a logger or of a"
-                    + " package, and TRACE, DEBUG, INFO, WARN, ERROR or FATAL; they hold until the broker is restarted.",
-            "'clients NAME' is a subscription to metrics of clients (KIP-714); the name is yours to choose."
+            "'broker default' means all brokers. 'logger ID' sets a broker's log levels: the name of"
+                    + " a logger or package, and TRACE, DEBUG, INFO, WARN, ERROR or FATAL; they last until the"
+                    + " broker restarts.",
+            "'clients NAME' is a client metrics subscription (KIP-714) with a name of your choice."
         },
         footer = {
             "",
@@ -77,11 +78,11 @@ final class ConfigsCommand {
         void check() {
             boolean number = name.matches("\\d{1,10}");
             if (kind == Kind.broker && !name.equals("default") && !number) {
-                throw new ToolException("'" + name + "' is no broker.", "Give its id, or 'default' for all brokers.");
+                throw new ToolException(
+                        "'" + name + "' is not a broker id.", "Give its id, or 'default' for all brokers.");
             }
             if (kind == Kind.logger && !number) {
-                throw new ToolException(
-                        "'" + name + "' is no broker.", "Give the id of the one broker whose loggers are meant.");
+                throw new ToolException("'" + name + "' is not a broker id.", "Give the id of one broker.");
             }
         }
 
@@ -97,8 +98,7 @@ final class ConfigsCommand {
     /// `moldau configs show`
     @Command(
             name = "show",
-            description =
-                    "Shows settings that somebody made, with where they come from; --all also shows the defaults.",
+            description = "Shows non-default settings with their source; --all also shows the defaults.",
             footer = {
                 "",
                 "Examples:",
@@ -200,11 +200,11 @@ final class ConfigsCommand {
     /// `moldau configs unset`
     @Command(
             name = "unset",
-            description = "Takes settings away, so that the default holds again.",
+            description = "Removes settings, so that their defaults apply again.",
             footer = {"", "Examples:", "  moldau configs unset topic orders retention.ms"})
     static final class Unset extends OfResource {
 
-        @Parameters(index = "2..*", paramLabel = "KEY", arity = "1..*", description = "What to take away.")
+        @Parameters(index = "2..*", paramLabel = "KEY", arity = "1..*", description = "The keys to remove.")
         private List<String> keys = List.of();
 
         Unset(ToolContext context) {
@@ -218,7 +218,7 @@ final class ConfigsCommand {
             cluster.alterConfigs(resource(), changes);
             print(
                     Map.of("unset", List.copyOf(changes.keySet())),
-                    "Taken away from " + subject() + ": " + listed(changes) + ".");
+                    "Removed from " + subject() + ": " + listed(changes) + ".");
             return DONE;
         }
     }

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints the records of a topic: new ones as they come, or older ones first.",
             "",
-            "Where it begins, if nothing is said: with --exit or --group at the first record (of a group without"
-                    + " offsets), else at the end."
+            "By default it starts at the end; with --exit, or with a --group that has no offsets, at"
+                    + " the earliest record."
         },
         footer = {
             "",
@@ -57,20 +57,20 @@ final class ConsumeCommand implements Callable<Integer> {
     /// Where reading begins; one of them, or none.
     private static final class Begin {
 
-        @Option(names = "--from-beginning", description = "At the first record that is left.")
+        @Option(names = "--from-beginning", description = "To the earliest offset.")
         private boolean beginning;
 
         @Option(
                 names = {"-o", "--offset"},
                 paramLabel = "N",
-                description = "At this offset of every partition; -10 is the tenth before the end.")
+                description = "Start at this offset in every partition; -10 is ten before the end.")
         private @Nullable Long offset;
 
         @Option(
                 names = {"-s", "--since"},
                 paramLabel = "TIME",
-                description = "At the first record that is not older: milliseconds since 1970, 2026-11-30T14:00:00Z,"
-                        + " or -15m for a quarter of an hour ago.")
+                description = "To the first record from this time on: milliseconds since 1970, 2026-11-30T14:00:00Z, or"
+                        + " -15m for 15 minutes ago.")
         private @Nullable String since;
     }
 
@@ -97,12 +97,12 @@ final class ConsumeCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--max-messages"},
             paramLabel = "N",
-            description = "Stop after so many records.")
+            description = "Stop after this many records.")
     private @Nullable Long most;
 
     @Option(
             names = {"-e", "--exit"},
-            description = "Stop at what is the end when the command starts.")
+            description = "Stop at the end offsets as they are when the command starts.")
     private boolean exitAtEnd;
 
     @Option(
@@ -131,8 +131,9 @@ final class ConsumeCommand implements Callable<Integer> {
     public Integer call() {
         if (group != null && (begin != null || !only.isEmpty())) {
             throw new ToolException(
-                    "A member of group " + group + " reads where the group stands, in partitions it is given.",
-                    "Leave the place and the partitions away, or move the group with 'moldau groups reset-offsets'.");
+                    "A member of group " + group + " reads from the group's offsets, in the partitions assigned to it.",
+                    "Omit the start position and the partitions, or reset the group with 'moldau groups"
+                            + " reset-offsets'.");
         }
         var written = new RecordFormat(format);
         Properties properties = properties();

@@ -23,13 +23,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Looks for everything that is wrong with a cluster, or soon will be.",
+            "Checks a cluster for current and impending problems.",
             "",
-            "Partitions, brokers, their hazards, addresses and disks, the quorum, groups; and of the nodes whose admin listener is"
-                    + " named or is at its usual place, readiness, hazards, advertised addresses, file limit,"
-                    + " connections that were closed, and clock. The exit status is 1 if there"
-                    + " is a problem, and 0 for warnings. While a named node is down, or a hazard keeps one from being ready,"
-                    + " the default of --timeout is " + DoctorCommand.DOUBTFUL_SECONDS + "."
+            "It checks partitions, brokers with their hazards, addresses and disks, the quorum, and"
+                    + " groups. On the admin listeners named by --node, or the default one, it checks"
+                    + " readiness, hazards, advertised addresses, the open file limit, dropped connections and"
+                    + " the clock. The exit status is 1 for a problem and 0 for warnings. While a named node is"
+                    + " down, or a hazard keeps one from being ready, the default of --timeout is "
+                    + DoctorCommand.DOUBTFUL_SECONDS + "."
         },
         footer = {
             "",
@@ -58,7 +59,7 @@ final class DoctorCommand implements Callable<Integer> {
             names = "--node",
             paramLabel = "URL",
             description = "The admin listener of a node; may be repeated (default: http://127.0.0.1:9644, if it"
-                    + " answers).")
+                    + " responds).")
     private List<URI> nodes = List.of();
 
     DoctorCommand(ToolContext context) {
@@ -95,7 +96,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     private int examine(Cluster cluster, NodeSurvey survey) {
         List<Finding> ofNodes = survey.findings();
-        context.note("looking at brokers and topics");
+        context.note("checking brokers and topics");
         ToolException misled = Bootstrap.misled(options.properties(), context.machine());
         if (misled != null) {
             // Nothing that follows would be answered.
@@ -112,13 +113,13 @@ final class DoctorCommand implements Callable<Integer> {
             String failure = context.machine().dial(broker.host(), broker.port());
             if (!failure.isEmpty()) {
                 findings.add(Finding.problem(
-                        "Broker " + broker.id() + " tells clients to come to " + broker.host() + ":" + broker.port()
-                                + ", where from here " + failure + ".",
+                        "Broker " + broker.id() + " advertises " + broker.host() + ":" + broker.port()
+                                + ", but from here " + failure + ".",
                         "Set advertised.listeners of the broker to an address that clients reach."));
             }
         });
         findings.addAll(Diagnosis.partitions(picture));
-        context.note("looking at groups");
+        context.note("checking groups");
         findings.addAll(groups(cluster, picture));
         findings.addAll(ofNodes);
         picture.brokers().stream()

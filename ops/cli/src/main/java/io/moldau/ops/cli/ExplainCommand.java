@@ -35,9 +35,8 @@ import picocli.CommandLine.Parameters;
 /// `moldau explain`: why something is as it is, down to a cause.
 @Command(
         name = "explain",
-        description =
-                "Says why a partition, a group, a broker or a transaction is as it is, and what an error of a client"
-                        + " means, down to a cause one can do something about.",
+        description = "Explains the state of a partition, group, broker or transaction, or a client's error"
+                + " code, down to a cause and its remedy.",
         footer = {
             "",
             "Examples:",
@@ -60,14 +59,15 @@ final class ExplainCommand {
     @Command(
             name = "partition",
             description = {
-                "Why a partition is offline, takes no writes, or is under-replicated.",
+                "Why a partition is offline, rejects writes, or is under-replicated.",
                 "",
-                "Of the nodes whose admin listener is named, or is at its usual place, also what only they know of"
-                        + " their replica: that its log is damaged or cannot be compacted, that it moves between log"
-                        + " directories, and what keeps old records.",
+                "The admin listeners named by --node, or the default one, add what only their node knows"
+                        + " about its replica: a corrupt log, failed compaction, a move between log directories,"
+                        + " and what delays retention.",
                 "",
-                "Where a node wants a login for that, it gets the user and password (PLAIN or SCRAM) or the"
-                        + " admin.token of --command-config, but not by plain HTTP to another machine."
+                "If a node requires authentication, it is sent the username and password (PLAIN or SCRAM)"
+                        + " or the admin.token of the client settings, but never over plain HTTP to another"
+                        + " machine."
             },
             footer = {
                 "",
@@ -81,7 +81,7 @@ final class ExplainCommand {
                 names = "--node",
                 paramLabel = "URL",
                 description = "The admin listener of a node; may be repeated (default: http://127.0.0.1:9644, if it"
-                        + " answers).")
+                        + " responds).")
         private List<URI> nodes = List.of();
 
         @Parameters(paramLabel = "TOPIC-N", description = "Topic and number, such as orders-3.")
@@ -119,7 +119,7 @@ final class ExplainCommand {
                 names = "--watch",
                 paramLabel = "SECONDS",
                 defaultValue = "3",
-                description = "How long to look whether its offsets move (default: ${DEFAULT-VALUE}).")
+                description = "How long to watch whether its offsets move (default: ${DEFAULT-VALUE}).")
         private int watchSeconds;
 
         OfGroup(ToolContext context) {
@@ -167,7 +167,7 @@ final class ExplainCommand {
     /// `moldau explain broker`
     @Command(
             name = "broker",
-            description = "Why a broker does not serve, is behind, or leads less than it should.",
+            description = "Why a broker is offline, lags behind, or leads fewer partitions than it should.",
             footer = {"", "Examples:", "  moldau explain broker 2"})
     static final class OfBroker extends ClusterCommand {
 
@@ -189,9 +189,9 @@ final class ExplainCommand {
     @Command(
             name = "transaction",
             description = {
-                "Why a transaction is not over, or what holds readers of committed records back in a partition.",
+                "Why a transaction has not finished, or what blocks read_committed consumers in a" + " partition.",
                 "",
-                "Without anything it lists the transactions that the cluster knows of."
+                "Without arguments it lists the cluster's transactions."
             },
             footer = {
                 "",
@@ -209,7 +209,7 @@ final class ExplainCommand {
         @Option(names = "--producer-id", paramLabel = "N", description = "The transaction of this producer.")
         private @Nullable Long producerId;
 
-        @Option(names = "--partition", paramLabel = "TOPIC-N", description = "What is open in a partition.")
+        @Option(names = "--partition", paramLabel = "TOPIC-N", description = "The open transactions of a partition.")
         private @Nullable String partition;
 
         OfTransaction(ToolContext context) {
@@ -246,9 +246,9 @@ final class ExplainCommand {
                         .get(producer);
                 if (found == null) {
                     throw new ToolException(
-                            "No transaction is known of producer " + producer + ".",
-                            "It may use none, or hang in a partition that no coordinator knows of: 'moldau explain"
-                                    + " transaction --partition TOPIC-N' asks the partition's leader.");
+                            "No transaction was found for producer " + producer + ".",
+                            "It may not use transactions, or have a hanging one that no coordinator knows of: 'moldau"
+                                    + " explain transaction --partition TOPIC-N' checks the partition's leader.");
                 }
                 told(this, found, held(cluster, found.partitions()), now);
             } else if (asked != null) {
@@ -319,7 +319,7 @@ final class ExplainCommand {
     /// `moldau explain error`
     @Command(
             name = "error",
-            description = "What an error code of Kafka's protocol means, and what to do. Asks nobody.",
+            description = "What an error code of the Kafka protocol means, and what to do. Needs no cluster.",
             footer = {
                 "",
                 "Examples:",
@@ -353,7 +353,7 @@ final class ExplainCommand {
             context.print(
                     json,
                     value,
-                    found.name() + " (" + found.code() + (found.retriable() ? ", clients try again" : "") + "): "
+                    found.name() + " (" + found.code() + (found.retriable() ? ", retriable" : "") + "): "
                             + found.defaultMessage() + "\n  -> " + ErrorRemedy.of(found));
             return ClusterCommand.DONE;
         }
@@ -371,7 +371,7 @@ final class ExplainCommand {
                 names.add(known.name());
             }
             throw new ToolException(
-                    "'" + text + "' is no error of Kafka's protocol.",
+                    "'" + text + "' is not an error of the Kafka protocol.",
                     "The nearest is " + ConfigSchema.nearest(text.toUpperCase(Locale.ROOT), names) + ".");
         }
     }

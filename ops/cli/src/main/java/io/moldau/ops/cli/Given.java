@@ -48,7 +48,7 @@ final class Given {
 
     private static ToolException noTime(String text) {
         return new ToolException(
-                "'" + text + "' is no time.",
+                "'" + text + "' is not a valid time.",
                 "Write milliseconds since 1970, a time like 2026-11-30T14:00:00Z, or a span before now like -15m.");
     }
 
@@ -59,6 +59,6 @@ final class Given {
             return new TopicPartition(text.substring(0, dash), Integer.parseInt(text.substring(dash + 1)));
         }
         throw new ToolException(
-                "'" + text + "' names no partition.", "Write topic and number with a dash between, like orders-3.");
+                "'" + text + "' is not a partition.", "Write topic and number with a dash between, like orders-3.");
     }
 }

@@ -73,7 +73,7 @@ final class GroupsCommand {
     @Command(
             name = "describe",
             description = {
-                "Shows members of groups and how far each is in every partition.",
+                "Shows the members of groups, and their offsets and lag in every partition.",
                 "",
                 "LAG counts the records between the committed offset and the end; it is unknown for an offline partition."
                         + " Transaction markers and aborted records are left out if the principal may READ the topic, for a lag of"
@@ -170,28 +170,28 @@ final class GroupsCommand {
     /// Where a group is to stand; one of them.
     private static final class Target {
 
-        @Option(names = "--to-earliest", description = "At the first record that is left.")
+        @Option(names = "--to-earliest", description = "To the earliest offset.")
         private boolean earliest;
 
-        @Option(names = "--to-latest", description = "At the end.")
+        @Option(names = "--to-latest", description = "To the end offset.")
         private boolean latest;
 
-        @Option(names = "--to-offset", paramLabel = "N", description = "At this offset, or at the nearest there is.")
+        @Option(names = "--to-offset", paramLabel = "N", description = "To this offset, or the nearest existing one.")
         private @Nullable Long offset;
 
         @Option(
                 names = "--to-time",
                 paramLabel = "TIME",
                 description = {
-                    "At the first record that is not older: milliseconds since 1970, 2026-11-30T14:00:00Z, or -15m for"
-                            + " a quarter of an hour ago."
+                    "To the first record from this time on: milliseconds since 1970, 2026-11-30T14:00:00Z, or"
+                            + " -15m for 15 minutes ago."
                 })
         private @Nullable String time;
 
         @Option(
                 names = "--shift-by",
                 paramLabel = "N",
-                description = "So many records further; a negative number goes back.")
+                description = "Forward by this many records; a negative number goes back.")
         private @Nullable Long shift;
     }
 
@@ -199,7 +199,7 @@ final class GroupsCommand {
     @Command(
             name = "reset-offsets",
             description = {
-                "Moves the offsets a group stands at. Without --execute it only shows what would be done.",
+                "Resets a group's offsets. Without --execute it only shows what would be done.",
                 "",
                 "The group must have no members: their next commit would undo it."
             },
@@ -221,7 +221,7 @@ final class GroupsCommand {
                 description = "A topic, or some of its partitions; may be repeated.")
         private List<String> topics = List.of();
 
-        @Option(names = "--all-topics", description = "Every partition the group has committed an offset of.")
+        @Option(names = "--all-topics", description = "Every partition in which the group has a committed offset.")
         private boolean allTopics;
 
         @ArgGroup(multiplicity = "1")
@@ -249,7 +249,7 @@ final class GroupsCommand {
             if (execute && !group.members().isEmpty()) {
                 throw new ToolException(
                         "Group " + id + " has " + Words.count(group.members().size(), "member")
-                                + "; offsets of a group that reads cannot be moved.",
+                                + "; the offsets of an active group cannot be reset.",
                         "Stop its consumers first; 'moldau groups describe " + id + " --members' shows who they are.");
             }
             Set<TopicPartition> partitions = allTopics ? group.committed().keySet() : chosen(cluster);
@@ -267,7 +267,7 @@ final class GroupsCommand {
                     .toList();
             if (!unknown.isEmpty()) {
                 throw new ToolException(
-                        "Where these partitions begin and end is not known: " + unknown + ".",
+                        "The start and end offsets of these partitions are unknown: " + unknown + ".",
                         "'moldau explain partition " + unknown.getFirst() + "' says why.");
             }
             if (execute) {
@@ -281,8 +281,8 @@ final class GroupsCommand {
                     json,
                     OffsetMove.table(moves) + "\n\n"
                             + (execute
-                                    ? "The offsets of group " + id + " are moved."
-                                    : "Nothing is changed; --execute does it."));
+                                    ? "The offsets of group " + id + " were reset."
+                                    : "Nothing was changed; add --execute to apply it."));
             return DONE;
         }
 

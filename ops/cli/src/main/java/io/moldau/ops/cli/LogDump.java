@@ -126,9 +126,9 @@ final class LogDump {
             put("topic", "topicId", PartitionMetadataFile.read(storage, LogStorage.parent(file)));
         } else {
             throw new ToolException(
-                    file + " is no file of a partition.",
-                    "Known are .log, .index, .timeindex, .txnindex, .snapshot, leader-epoch-checkpoint and"
-                            + " partition.metadata.");
+                    file + " is not a partition file.",
+                    "Supported are .log, .index, .timeindex, .txnindex, .snapshot, leader-epoch-checkpoint"
+                            + " and partition.metadata.");
         }
     }
 
@@ -151,7 +151,7 @@ final class LogDump {
             while (position < segment.bytes) {
                 ByteBuffer buffer = batchAt(file, position, segment.bytes);
                 if (buffer == null) {
-                    damage(log, position, "no whole batch is here, " + (segment.bytes - position) + " bytes are left");
+                    damage(log, position, "the batch is incomplete, " + (segment.bytes - position) + " bytes are left");
                     break;
                 }
                 var batch = RecordBatch.at(buffer);
@@ -293,7 +293,7 @@ final class LogDump {
             entry.accept(content.slice(at, size));
         }
         if (content.limit() % size != 0) {
-            damage(file, end, "the size is no multiple of " + size);
+            damage(file, end, "the size is not a multiple of " + size);
         }
     }
 
@@ -329,7 +329,7 @@ final class LogDump {
     private void producers(Path file) throws IOException {
         Optional<List<ProducerSnapshot.Entry>> producers = ProducerSnapshot.entries(storage.readAll(file));
         if (producers.isEmpty()) {
-            damage(file, 0, "it is no snapshot of producers, or not a whole one");
+            damage(file, 0, "it is not a complete producer snapshot");
             return;
         }
         for (ProducerSnapshot.Entry producer : producers.get()) {
@@ -357,7 +357,7 @@ final class LogDump {
     private void epochs(Path file) throws IOException {
         Optional<LeaderEpochHistory> history = LeaderEpochCheckpoint.parse(storage.readAll(file));
         if (history.isEmpty()) {
-            damage(file, 0, "it is no history of leader epochs");
+            damage(file, 0, "it is not a leader epoch checkpoint");
             return;
         }
         history.get()

@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Prints what is in the files of partitions, and checks it: checksums, offsets, indexes.",
+            "Prints and verifies partition files: checksums, offsets, indexes.",
             "",
-            "Of a partition's folder, what each segment holds; of a single file (.log, .index, .timeindex, .txnindex,"
-                    + " .snapshot, leader-epoch-checkpoint, partition.metadata) everything. The node need not run. The"
-                    + " exit status is 1 if something is damaged."
+            "For a partition directory it summarizes each segment; for a single file (.log, .index,"
+                    + " .timeindex, .txnindex, .snapshot, leader-epoch-checkpoint, partition.metadata) it"
+                    + " prints everything. The node need not run. The exit status is 1 if something is corrupt."
         },
         footer = {
             "",
@@ -35,16 +35,16 @@ final class LogDumpCommand implements Callable<Integer> {
 
     private final ToolContext context;
 
-    @Parameters(paramLabel = "PATH", arity = "1..*", description = "Folders of partitions, or files in them.")
+    @Parameters(paramLabel = "PATH", arity = "1..*", description = "Partition directories, or files in them.")
     private List<Path> paths = List.of();
 
-    @Option(names = "--batches", description = "Of a folder, every batch too.")
+    @Option(names = "--batches", description = "For a directory, also print every batch.")
     private boolean batches;
 
-    @Option(names = "--records", description = "Every record too.")
+    @Option(names = "--records", description = "Also print every record.")
     private boolean records;
 
-    @Option(names = "--json", description = "A line of JSON for each thing.")
+    @Option(names = "--json", description = "Print one line of JSON for each item.")
     private boolean json;
 
     LogDumpCommand(ToolContext context) {
@@ -64,11 +64,11 @@ final class LogDumpCommand implements Callable<Integer> {
                 } else {
                     throw new ToolException(
                             "There is no file " + path + ".",
-                            "Name a partition's folder in the data directory, like data/orders-0, or a file in it.");
+                            "Name a partition directory, like data/orders-0, or a file in it.");
                 }
             } catch (IOException e) {
                 throw new ToolException(
-                        path + " cannot be read: " + e + ".", "May this user read the files of the node?");
+                        path + " cannot be read: " + e + ".", "Check that this user may read the node's files.");
             }
         }
         context.out().flush();

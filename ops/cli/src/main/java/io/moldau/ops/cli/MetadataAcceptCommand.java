@@ -43,7 +43,7 @@ final class MetadataAcceptCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", arity = "1..*", description = "All of the node's log.dirs.")
     private List<Path> directories = List.of();
 
-    @Option(names = "--confirm", description = "Carry it out.")
+    @Option(names = "--confirm", description = "Confirms the change.")
     private boolean confirm;
 
     @Option(names = "--json", description = "Print JSON.")

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
             "Prints the cluster's metadata as a node keeps it on disk: the newest snapshot, then the log, a line of JSON"
                     + " for each record.",
             "",
-            "The node need not run. Entries that were not yet known to be committed have \"committed\": false. The exit"
-                    + " status is 1 if a file is damaged."
+            "The node need not run. Entries that were not yet known to be committed have"
+                    + " \"committed\": false. The exit status is 1 if a file is corrupt."
         },
         footer = {
             "",
@@ -45,7 +45,7 @@ final class MetadataDumpCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "INDEX",
             defaultValue = "0",
-            description = "Leave out the snapshot, and entries of the log before this one.")
+            description = "Skip the snapshot, and log entries before this index.")
     private long from;
 
     @Option(
@@ -74,7 +74,8 @@ final class MetadataDumpCommand implements Callable<Integer> {
             throw new ToolException(String.valueOf(e.getMessage()), NewerDirectories.REMEDY);
         } catch (IOException e) {
             throw new ToolException(
-                    "The metadata in " + found + " cannot be read: " + e + ".", "May this user read the files?");
+                    "The metadata in " + found + " cannot be read: " + e + ".",
+                    "Check that this user may read the files.");
         }
         context.out().flush();
         return lines.damaged ? Tool.REFUSED : ClusterCommand.DONE;

@@ -31,14 +31,14 @@ record NodeSurvey(List<Finding> findings, List<HazardReport> hazards, boolean na
                 if (!asked.named().isEmpty()) {
                     down = true;
                     findings.add(Finding.problem(
-                            "The admin listener " + node + " does not answer: " + ready.body() + ".",
-                            "Does the node run, and is its admin.listener bound to an address that is reached from"
-                                    + " here?"));
+                            "The admin listener " + node + " does not respond: " + ready.body() + ".",
+                            "Check that the node is running, and that its admin.listener is bound to an address that"
+                                    + " is reachable from here."));
                 }
                 continue;
             }
             if (AskedNodes.isRefused(ready)) {
-                findings.add(asked.refused(node, "say how it is", ready));
+                findings.add(asked.refused(node, "report its health", ready));
                 continue;
             }
             hazards.addAll(HazardReport.read(ready.body()));

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Writes a record from each line of standard input, or of a file, and says how many were acknowledged.",
+            "Produces a record from each line of standard input or a file, and reports how many were"
+                    + " acknowledged.",
             "",
             "Bytes are sent unchanged, without the line ending (LF, CRLF or CR) and a leading UTF-8 byte-order mark."
                     + " UTF-16 and UTF-32 are rejected. Any failure makes the exit status 1."
@@ -57,7 +58,7 @@ final class ProduceCommand implements Callable<Integer> {
     @Option(
             names = {"-k", "--key-separator"},
             paramLabel = "TEXT",
-            description = "What stands between key and value; a line without it has no key.")
+            description = "The separator between key and value; a line without it has no key.")
     private @Nullable String keySeparator;
 
     @Option(
@@ -82,8 +83,8 @@ final class ProduceCommand implements Callable<Integer> {
             names = "--acks",
             paramLabel = "ACKS",
             defaultValue = "all",
-            description = "Who has a record before it is acknowledged: all in-sync replicas, 1 for the leader, 0 for"
-                    + " nobody (default: ${DEFAULT-VALUE}).")
+            description = "Acknowledgements to wait for: all for the in-sync replicas, 1 for the leader, 0 for none"
+                    + " (default: ${DEFAULT-VALUE}).")
     private String acks = "all";
 
     @Option(

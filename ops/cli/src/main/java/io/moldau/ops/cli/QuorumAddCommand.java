@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "add",
         description = {
-            "Makes a running controller that follows the metadata log a voter, once it has the log.",
+            "Adds a running controller to the voters once it has caught up with the metadata log.",
             "",
             "Its directory and its address are taken from the cluster; --directory-id and --endpoint name them where the"
                     + " cluster does not know."

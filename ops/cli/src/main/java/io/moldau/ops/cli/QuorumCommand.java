@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// `moldau quorum`: the controllers that agree on the metadata log (KIP-595, KIP-853).
 @Command(
         name = "quorum",
-        description = "Shows and changes the controllers that agree on the cluster's metadata.",
+        description = "Shows and changes the controllers of the metadata quorum.",
         footer = {
             "",
             "Examples:",

@@ -66,7 +66,7 @@ abstract class QuorumOrderCommand implements Callable<Integer> {
     @Command(
             name = "found",
             description = {
-                "Lets a waiting controller found a new, empty cluster.",
+                "Lets a waiting controller bootstrap a new, empty cluster.",
                 "",
                 "For a new cluster whose controllers are not all there, and for one whose metadata is lost for good."
                         + " Brokers with data of an earlier cluster do not join it. The controller ignores the order if"

@@ -11,9 +11,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "remove",
         description = {
-            "Takes the vote from a controller. It goes on following the log until it is stopped, and can be added again.",
+            "Removes a controller from the voters. It remains an observer until it is stopped, and"
+                    + " can be added again.",
             "",
-            "A controller that does not run any more is removed in the same way. A leader hands over first."
+            "A stopped controller is removed in the same way. A leader transfers its leadership" + " first."
         },
         footer = {
             "",
@@ -30,7 +31,7 @@ final class QuorumRemoveCommand extends VoterCommand {
     @Override
     String change(Cluster cluster, QuorumReport before, int voter, @Nullable Uuid directory) {
         cluster.removeVoter(voter, find(before, voter, directory).directoryId());
-        return "Node " + voter + " is no voter any more";
+        return "Node " + voter + " is no longer a voter";
     }
 
     /// Who is meant.
@@ -53,7 +54,7 @@ final class QuorumRemoveCommand extends VoterCommand {
                                             .map(voter -> voter.directoryId().toString())
                                             .toList())
                             + ".",
-                    "Say which one with --directory-id.");
+                    "Choose one with --directory-id.");
         }
         if (quorum.voters().size() == 1) {
             throw new ToolException(

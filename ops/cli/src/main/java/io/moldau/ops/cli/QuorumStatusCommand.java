@@ -9,9 +9,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description = {
-            "Shows who leads the quorum, who votes, who follows, and how far each of them is.",
+            "Shows the quorum's leader, voters and observers, and the lag of each.",
             "",
-            "LAG counts the entries of the metadata log that the leader has and the member has not."
+            "LAG counts the metadata log entries that the leader has and the member lacks."
         },
         footer = {
             "",

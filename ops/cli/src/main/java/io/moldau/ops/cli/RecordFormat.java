@@ -29,7 +29,8 @@ final class RecordFormat {
             if (i + 1 == this.format.length() || LETTERS.indexOf(this.format.charAt(i + 1)) < 0) {
                 throw new ToolException(
                         "The format '" + format + "' has an unknown letter after %.",
-                        "Known are %k key, %v value, %o offset, %p partition, %t topic, %T timestamp, %h headers, %%.");
+                        "Supported are %k key, %v value, %o offset, %p partition, %t topic, %T timestamp, %h"
+                                + " headers, %%.");
             }
         }
     }

@@ -17,10 +17,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stop",
         description = {
-            "Stops a node of this machine in order, as Ctrl-C does, and waits until it has ended.",
+            "Shuts down a node on this machine gracefully, as Ctrl-C does, and waits until it has" + " exited.",
             "",
-            "With --when-safe it first waits until the node says that no quorum and no min.insync.replicas would be"
-                    + " broken. The node is found by its admin listener; the process that listens there is asked to stop."
+            "With --when-safe it first waits until the node reports that neither the quorum nor any"
+                    + " min.insync.replicas depends on it. The process that owns the admin listener gets"
+                    + " SIGTERM."
         },
         footer = {
             "",
@@ -41,13 +42,13 @@ final class StopCommand implements Callable<Integer> {
             names = "--node",
             paramLabel = "URL",
             defaultValue = "http://127.0.0.1:9644",
-            description = "The node's admin listener, as it says when it starts (default: ${DEFAULT-VALUE}).")
+            description = "The node's admin listener, as printed at its start (default: ${DEFAULT-VALUE}).")
     private URI node = URI.create("http://127.0.0.1:9644");
 
     @Option(
             names = "--pid",
             paramLabel = "PID",
-            description = "The node's process, where the system does not tell who listens.")
+            description = "The node's process id, on systems that do not show which process owns a port.")
     private @Nullable Long pid;
 
     @Option(names = "--when-safe", description = "Wait until it is safe.")
@@ -57,8 +58,8 @@ final class StopCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "300",
-            description =
-                    "How long to wait until it is safe, and again until it has ended (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait until it is safe, and again until it has exited (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     @Option(names = "--json", description = "Print JSON.")
@@ -76,14 +77,15 @@ final class StopCommand implements Callable<Integer> {
         }
         if (!context.machine().terminate(process)) {
             throw new ToolException(
-                    "Process " + process + " cannot be asked to stop: it is gone, or another user's.",
+                    "Process " + process + " cannot be signalled: it has exited, or belongs to another user.",
                     "Run the command as the user that runs the node.");
         }
         for (int second = 0; context.machine().isAlive(process); second++) {
             if (second >= timeoutSeconds) {
                 throw new ToolException(
-                        "Process " + process + " has been asked to stop and runs still after " + timeoutSeconds + " s.",
-                        "It may be writing much; its log says more. --timeout waits longer.");
+                        "Process " + process + " was asked to stop and is still running after " + timeoutSeconds
+                                + " s.",
+                        "It may be flushing a lot of data; check its log. --timeout waits longer.");
             }
             if (second > 0 && second % 10 == 0) {
                 context.note("process " + process + " is stopping, " + second + " s");
@@ -98,7 +100,7 @@ final class StopCommand implements Callable<Integer> {
         Long given = pid;
         if (given != null) {
             if (!context.machine().isAlive(given)) {
-                throw new ToolException("There is no process " + given + ".", "Look with 'ps' for the node's process.");
+                throw new ToolException("There is no process " + given + ".", "Find the node's process with 'ps'.");
             }
             return given;
         }
@@ -123,15 +125,16 @@ final class StopCommand implements Callable<Integer> {
             }
             if (answer.status() != 503) {
                 throw new ToolException(
-                        question + " does not say whether it is safe: "
+                        question + " does not report whether it is safe: "
                                 + (answer.status() == 0 ? answer.body() : "status " + answer.status()) + ".",
-                        "Is that the node's admin listener? It is told when the node starts.");
+                        "Check that this is the node's admin listener, which it prints at its start.");
             }
             String reasons = reasons(answer.body());
             if (second >= timeoutSeconds) {
                 throw new ToolException(
                         "It is not safe to stop the node, after " + timeoutSeconds + " s: " + reasons + ".",
-                        "'moldau doctor' says what is wrong with the cluster. Without --when-safe it stops nevertheless.");
+                        "'moldau doctor' shows what is wrong with the cluster. Without --when-safe the node is"
+                                + " stopped anyway.");
             }
             if (!reasons.equals(told)) {
                 context.note("not safe yet: " + reasons);

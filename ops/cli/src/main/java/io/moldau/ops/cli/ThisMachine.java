@@ -54,7 +54,7 @@ final class ThisMachine implements Machine {
     public String dial(String host, int port) {
         var address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
-            return "the name " + host + " is not known here";
+            return "the name " + host + " cannot be resolved";
         }
         try (var socket = new Socket()) {
             socket.connect(address, DIAL_MS);
@@ -62,7 +62,7 @@ final class ThisMachine implements Machine {
         } catch (ConnectException e) {
             return "the connection is refused, nothing listens there";
         } catch (SocketTimeoutException e) {
-            return "no answer within " + DIAL_MS / 1000 + " s, as behind a firewall";
+            return "no response within " + DIAL_MS / 1000 + " s, as behind a firewall";
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
@@ -178,7 +178,7 @@ final class ThisMachine implements Machine {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("another one's process pid={}", pid, e);
+            LOG.debug("cannot inspect process pid={}", pid, e);
         }
         return false;
     }

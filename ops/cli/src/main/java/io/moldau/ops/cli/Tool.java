@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 /// commands but those that start a node.
 ///
 /// Exit status: 0 done, 1 the cluster refuses or cannot be reached, 2 the command line is wrong.
-@Command(name = "moldau", description = "Looks at a running cluster and changes it.")
+@Command(name = "moldau", description = "Inspects and administers a cluster.")
 public final class Tool {
 
     public static final int REFUSED = 1;
@@ -183,7 +183,7 @@ public final class Tool {
         try {
             return Uuid.fromString(text);
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("'" + text + "' is no directory id, which has 22 characters");
+            throw new TypeConversionException("'" + text + "' is not a directory id, which has 22 characters");
         }
     }
 

@@ -43,16 +43,15 @@ final class TopicsCommand {
         @Option(
                 names = {"-p", "--partitions"},
                 paramLabel = "N",
-                description = "How many partitions there are to be; never fewer than now (default for a new topic:"
-                        + " num.partitions of the cluster).")
+                description = "The partition count; it cannot be reduced (default for a new topic: the cluster's"
+                        + " num.partitions).")
         private @Nullable Integer partitions;
 
         @Option(
                 names = {"-r", "--replication-factor"},
                 paramLabel = "N",
-                description =
-                        "How many replicas each is to have (default for a new topic: default.replication.factor of"
-                                + " the cluster).")
+                description = "Replicas per partition (default for a new topic: the cluster's"
+                        + " default.replication.factor).")
         private @Nullable Integer replicationFactor;
 
         @Option(
@@ -74,7 +73,7 @@ final class TopicsCommand {
             footer = {"", "Examples:", "  moldau topics list", "  moldau topics list --internal --json"})
     static final class Listing extends ClusterCommand {
 
-        @Option(names = "--internal", description = "Internal topics too, such as __consumer_offsets.")
+        @Option(names = "--internal", description = "Include internal topics, such as __consumer_offsets.")
         private boolean internal;
 
         Listing(ToolContext context) {
@@ -148,7 +147,7 @@ final class TopicsCommand {
             print(
                     Map.of("topics", reports.stream().map(TopicReport::json).toList()),
                     reports.isEmpty()
-                            ? unhealthy ? "Every partition is well." : "There are no topics."
+                            ? unhealthy ? "Every partition is healthy." : "There are no topics."
                             : reports.stream().map(TopicReport::text).collect(Collectors.joining("\n\n")));
             return DONE;
         }
@@ -172,10 +171,10 @@ final class TopicsCommand {
         @Mixin
         private final Shape shape = new Shape();
 
-        @Option(names = "--if-not-exists", description = "It is no failure if the topic exists.")
+        @Option(names = "--if-not-exists", description = "Succeed if the topic already exists.")
         private boolean ifNotExists;
 
-        @Option(names = "--dry-run", description = "Only ask whether it would be created.")
+        @Option(names = "--dry-run", description = "Only validate the request.")
         private boolean dryRun;
 
         Create(ToolContext context) {
@@ -211,7 +210,7 @@ final class TopicsCommand {
         @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topics.")
         private List<String> names = List.of();
 
-        @Option(names = "--if-exists", description = "It is no failure if a topic does not exist.")
+        @Option(names = "--if-exists", description = "Succeed if a topic does not exist.")
         private boolean ifExists;
 
         Delete(ToolContext context) {
@@ -236,7 +235,7 @@ final class TopicsCommand {
             description = {
                 "Changes a topic: more partitions, another number of replicas, settings.",
                 "",
-                "Replicas are copied in the background; 'moldau topics describe' shows how far it is."
+                "Replicas are copied in the background; 'moldau topics describe' shows the progress."
             },
             footer = {
                 "",
@@ -253,7 +252,7 @@ final class TopicsCommand {
         @Mixin
         private final Shape shape = new Shape();
 
-        @Option(names = "--unset", paramLabel = "KEY", description = "A setting to take away; may be repeated.")
+        @Option(names = "--unset", paramLabel = "KEY", description = "A setting to remove; may be repeated.")
         private List<String> unset = List.of();
 
         Alter(ToolContext context) {
@@ -267,8 +266,7 @@ final class TopicsCommand {
                     && shape.configs.isEmpty()
                     && unset.isEmpty()) {
                 throw new ToolException(
-                        "Nothing was said to change in topic " + name + ".",
-                        "Add -p, -r, -c KEY=VALUE or --unset KEY.");
+                        "No change was given for topic " + name + ".", "Add -p, -r, -c KEY=VALUE or --unset KEY.");
             }
         }
 
@@ -283,7 +281,7 @@ final class TopicsCommand {
                 int now = topic.partitions().size();
                 if (total < now) {
                     throw new ToolException(
-                            "Topic " + name + " has " + now + " partitions; " + total + " would take some away.",
+                            "Topic " + name + " has " + now + " partitions; " + total + " would reduce the count.",
                             "Partitions can only be added. Create another topic to have fewer.");
                 }
                 if (total > now) {
@@ -325,8 +323,8 @@ final class TopicsCommand {
             if (replicas < 1 || replicas > brokers.size()) {
                 throw new ToolException(
                         "A replication factor of " + replicas + " is not possible: " + brokers.size()
-                                + " brokers serve.",
-                        "Take a number from 1 to " + brokers.size() + ", or start more brokers.");
+                                + " brokers are online.",
+                        "Use a number from 1 to " + brokers.size() + ", or start more brokers.");
             }
             Collection<Partition> now = cluster.topics(List.of(name)).getFirst().partitions();
             return ReplicaCount.change(name, now, brokers, replicas);

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 /// `moldau upgrade`: the cluster's level of `moldau.version`.
 @Command(
         name = "upgrade",
-        description = "Shows how far an upgrade is, and makes it final.",
+        description = "Shows the progress of an upgrade, and finalizes it.",
         footer = {"", "Examples:", "  moldau upgrade status", "  moldau upgrade finalize"})
 final class UpgradeCommand {
 
@@ -20,8 +20,9 @@ final class UpgradeCommand {
             description = {
                 "Shows the cluster's level of moldau.version, what each node supports, and which nodes block the next level.",
                 "",
-                "A node that is down blocks, since it may come back with an older release. LEVELS is what the node has just"
-                        + " said itself; a controller that is no broker says so only with --bootstrap-controller."
+                "A node that is down blocks, since it may come back with an older release. LEVELS is what"
+                        + " the node has just reported; a dedicated controller reports it only with"
+                        + " --bootstrap-controller."
             },
             footer = {
                 "",
@@ -48,8 +49,8 @@ final class UpgradeCommand {
             description = {
                 "Raises moldau.version to the level of the new release, once every node runs it.",
                 "",
-                "Nodes then write formats that the release before cannot read. The level never goes down, so there is no"
-                        + " rollback afterwards. Needs ALTER on the cluster."
+                "Nodes then write formats that the previous release cannot read. The level never goes"
+                        + " down, so there is no rollback afterwards. Needs ALTER on the cluster."
             },
             footer = {
                 "",

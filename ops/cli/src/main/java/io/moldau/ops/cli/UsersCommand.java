@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /// `moldau users`: names and passwords for SASL/SCRAM (KIP-554).
 @Command(
         name = "users",
-        description = "Lists, adds and removes users with a SCRAM password; what they may do is 'moldau acls'.",
+        description = "Lists, adds and removes SCRAM users; 'moldau acls' sets their permissions.",
         footer = {
             "",
             "Examples:",
@@ -62,7 +62,7 @@ final class UsersCommand {
                                         return one;
                                     })
                                     .toList()),
-                    users.isEmpty() ? "Nobody has SCRAM credentials." : table.toString());
+                    users.isEmpty() ? "No user has SCRAM credentials." : table.toString());
             return DONE;
         }
     }
@@ -101,8 +101,8 @@ final class UsersCommand {
             ScramMechanism known = ScramMechanism.fromMechanismName(mechanism);
             if (known == ScramMechanism.UNKNOWN) {
                 throw new ToolException(
-                        "'" + mechanism + "' is no mechanism.",
-                        "Take one of "
+                        "'" + mechanism + "' is not a SCRAM mechanism.",
+                        "Use one of "
                                 + Arrays.stream(ScramMechanism.values())
                                         .filter(one -> one != ScramMechanism.UNKNOWN)
                                         .map(ScramMechanism::mechanismName)
@@ -117,7 +117,7 @@ final class UsersCommand {
     @Command(
             name = "add",
             description = {
-                "Gives a user a password, or another one.",
+                "Creates a user, or changes a user's password.",
                 "",
                 "The password is the first line of --password-file, or of standard input. It is not sent: the cluster"
                         + " gets what SCRAM derives from it."
@@ -130,7 +130,10 @@ final class UsersCommand {
             })
     static final class Add extends OfUser {
 
-        @Option(names = "--password-file", paramLabel = "FILE", description = "Has the password in its first line.")
+        @Option(
+                names = "--password-file",
+                paramLabel = "FILE",
+                description = "A file with the password in its first line.")
         private @Nullable Path file;
 
         @Option(
@@ -177,7 +180,7 @@ final class UsersCommand {
     /// `moldau users remove`
     @Command(
             name = "remove",
-            description = "Takes a user's password away, and ends the connections that logged in with it.",
+            description = "Removes a user's credentials, and closes the connections that authenticated with them.",
             footer = {
                 "",
                 "Examples:",

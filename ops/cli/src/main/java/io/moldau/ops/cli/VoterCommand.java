@@ -20,7 +20,7 @@ abstract class VoterCommand extends ClusterCommand {
     @Option(
             names = "--directory-id",
             paramLabel = "UUID",
-            description = "The directory of its metadata log, where it is not known or two have the same id.")
+            description = "The directory id of its metadata log, if it is unknown or two nodes have the same id.")
     private @Nullable Uuid directoryId;
 
     VoterCommand(ToolContext context) {

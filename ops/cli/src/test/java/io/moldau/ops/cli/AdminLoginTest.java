@@ -64,9 +64,9 @@ class AdminLoginTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "SSL | PLAIN | x.Module required; | this command has no user",
-                "SASL_SSL | GSSAPI | x.Module required; | nobody can log in there by GSSAPI",
-                "SASL_SSL | OAUTHBEARER | x.Module required; | nobody can log in there by OAUTHBEARER",
+                "SSL | PLAIN | x.Module required; | this command has no credentials",
+                "SASL_SSL | GSSAPI | x.Module required; | an admin listener does not accept GSSAPI",
+                "SASL_SSL | OAUTHBEARER | x.Module required; | an admin listener does not accept" + " OAUTHBEARER",
                 "SASL_SSL | PLAIN | x.Module required username=u password=p; | no user and password can be read",
                 "SASL_SSL | SCRAM-SHA-256 | scram.ScramLoginModule required username=u; | has no user and password",
                 "SASL_SSL | SCRAM-SHA-256 | scram.ScramLoginModule required username=u password=p tokenauth=true; |"
@@ -130,9 +130,9 @@ class AdminLoginTest {
         assertThat(explain(ann(), "http://127.0.0.1:2")).doesNotContain("login");
         assertThat(explain(ann(), "http://far:1"))
                 .contains(
-                        "http://far:1 does not tell of its replica: it wants a login, and no password goes to another"
-                                + " machine by plain HTTP",
-                        "https");
+                        "http://far:1 does not report on its replica: it requires authentication, and no password"
+                                + " is sent to another machine over plain HTTP",
+                        "HTTPS");
         assertThat(typed.machine.toldALogin)
                 .containsExactlyElementsOf(
                         List.of(URI.create("http://127.0.0.1:1" + REPLICA), URI.create("https://far" + REPLICA)));
@@ -144,13 +144,15 @@ class AdminLoginTest {
         Properties eve =
                 client("SASL_SSL", "PLAIN", MODULES + "plain.PlainLoginModule required username=eve password=guess;");
         assertThat(explain(eve, "http://127.0.0.1:9644"))
-                .contains("it refuses the login of --command-config")
+                .contains("it rejected the credentials of --command-config")
                 .doesNotContain("guess");
         // Nobody named this one, but it is there.
         assertThat(typed.run("explain partition orders-0")).isZero();
-        assertThat(typed.out()).contains("it wants a login, and this command has no user", "admin.token");
+        assertThat(typed.out())
+                .contains("it requires authentication, and this command has no credentials", "admin.token");
         typed.machine.answer("http://far:1/ready", 401, "");
         typed.run("doctor --node http://far:1");
-        assertThat(typed.out()).contains("The node at http://far:1 does not say how it is: it wants a login");
+        assertThat(typed.out())
+                .contains("The node at http://far:1 does not report its health: it requires authentication");
     }
 }

@@ -60,7 +60,7 @@ class ConfigsCommandTest {
     @Test
     void wrongUseIsNamed() {
         assertThat(typed.run("configs show broker one")).isEqualTo(1);
-        assertThat(typed.error()).contains("'one' is no broker");
+        assertThat(typed.error()).contains("'one' is not a broker");
         assertThat(typed.run("configs set topic orders retention.ms")).isEqualTo(2);
         assertThat(typed.error()).contains("KEY=VALUE");
         assertThat(typed.run("configs show topics orders")).isEqualTo(2);

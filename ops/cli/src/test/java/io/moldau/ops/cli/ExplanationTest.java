@@ -75,7 +75,7 @@ class ExplanationTest {
     @Test
     void aSoundPartitionIsWell() {
         topic("orders", sound(0, 1, 2, 3));
-        assertThat(why()).startsWith("ok: orders-0 is well: broker 1 leads, all 3 replicas");
+        assertThat(why()).startsWith("ok: orders-0 is healthy: broker 1 leads, all 3 replicas");
     }
 
     @Test
@@ -101,9 +101,9 @@ class ExplanationTest {
         assertThat(why())
                 .startsWith("problem: orders-0 is offline")
                 .contains("because broker 2 is the one that has every acknowledged record")
-                .contains("because broker 2 is registered and does not serve (fenced)")
+                .contains("because broker 2 is registered but offline (fenced)")
                 .contains("Start it")
-                .contains("broker 1, 3 serves, and may lack")
+                .contains("broker 1, 3 is online, but may lack")
                 .contains("unclean.leader.election.enable");
     }
 
@@ -112,7 +112,7 @@ class ExplanationTest {
         topic("orders", partition(-1, List.of(3), List.of(3)));
         remove(3);
         assertThat(why())
-                .contains("none of its replicas is on a broker that serves (3)", "no broker with this id is registered")
+                .contains("none of its replicas is on an online broker (3)", "no broker with this id is registered")
                 .contains("node.id=3")
                 .doesNotContain("unclean");
     }
@@ -121,7 +121,7 @@ class ExplanationTest {
     void offlineBecauseOfADisk() {
         topic("orders", partition(-1, List.of(2), List.of(2)));
         dirs.put(2, List.of(SOUND, new LogDir("/bad", "disk gone", -1, -1, Map.of())));
-        assertThat(why()).contains("broker 2 cannot use its log directory /bad: disk gone", "Mend the disk");
+        assertThat(why()).contains("broker 2 cannot use its log directory /bad: disk gone", "Repair the disk");
     }
 
     @Test
@@ -130,7 +130,7 @@ class ExplanationTest {
         quorumLeader = -1;
         assertThat(why()).contains("metadata quorum has no leader", "majority");
         quorumLeader = 1;
-        assertThat(why()).contains("was not made leader yet");
+        assertThat(why()).contains("but has not been elected yet");
     }
 
     @Test
@@ -146,8 +146,8 @@ class ExplanationTest {
         minInsync.put("orders", 2);
         remove(2);
         assertThat(why())
-                .startsWith("problem: orders-0 takes no writes with acks=all: 1 of 2")
-                .contains("because broker 2 is not there");
+                .startsWith("problem: orders-0 rejects writes with acks=all: 1 of 2")
+                .contains("because broker 2 is missing");
     }
 
     @Test
@@ -155,7 +155,7 @@ class ExplanationTest {
         topic("orders", sound(0, 1));
         minInsync.put("orders", 2);
         assertThat(why())
-                .startsWith("note: orders-0 is well, and has 1 replica: min.insync.replicas=2 counts as 1")
+                .startsWith("note: orders-0 is healthy, and has 1 replica: min.insync.replicas=2 counts as 1")
                 .contains("-r 2", "min.insync.replicas=1");
     }
 
@@ -165,18 +165,19 @@ class ExplanationTest {
         dirs.put(3, List.of());
         assertThat(why())
                 .startsWith("warning: orders-0 is under-replicated: 1 of 3")
-                .contains("broker 2 serves and is behind the leader, broker 1")
-                .contains("broker 3 is registered and does not answer from here");
+                .contains("broker 2 is online but lags behind the leader, broker 1")
+                .contains("broker 3 is registered but does not respond from here");
     }
 
     @Test
     void anotherLeaderThanPreferredIsANote() {
         topic("orders", partition(2, List.of(1, 2), List.of(1, 2)));
-        assertThat(why()).startsWith("note: ").contains("led by broker 2 and not by its preferred one, 1");
+        assertThat(why()).startsWith("note: ").contains("led by broker 2 instead of its preferred leader, 1");
         dirs.put(1, List.of(new LogDir("/d", "", 1000, 5, true, Map.of(FIRST, 100L))));
         assertThat(why())
                 .startsWith("note: ")
-                .contains("broker 2 leads, for its preferred one has no space", "/d of broker 1 is full");
+                .contains(
+                        "broker 2 leads, because the preferred leader is out of disk space", "/d of broker 1 is full");
     }
 
     // ---- Groups.
@@ -277,10 +278,11 @@ class ExplanationTest {
     @Test
     void brokersAreExplained() {
         topic("orders", partition(1, List.of(2, 1), List.of(1)));
-        assertThat(Finding.text(Explanation.broker(picture(), 1))).startsWith("ok: Broker 1 is well: it leads 1");
+        assertThat(Finding.text(Explanation.broker(picture(), 1))).startsWith("ok: Broker 1 is healthy: it leads 1");
         assertThat(Finding.text(Explanation.broker(picture(), 2)))
                 .contains("not in sync in 1 partition: orders-0", "leads 0 of the 1");
-        assertThat(Finding.text(Explanation.broker(picture(), 9))).contains("no broker 9; registered are 1, 2, 3");
+        assertThat(Finding.text(Explanation.broker(picture(), 9)))
+                .contains("no broker 9; the registered brokers are 1, 2, 3");
         dirs.put(3, List.of(new LogDir("/d", "", 1000, 15, Map.of())));
         assertThat(Explanation.broker(picture(), 3).getFirst().severity()).isEqualTo(Severity.PROBLEM);
         dirs.put(3, List.of(new LogDir("/d", "", 1000, 80, Map.of())));
@@ -311,12 +313,12 @@ class ExplanationTest {
         topic("lonely", sound(0, 1));
         assertThat(Finding.text(Diagnosis.partitions(picture())))
                 .contains("1 of 2 partitions are not led by their preferred broker")
-                .contains("1 topic with a single replica, though 3 brokers serve: lonely");
+                .contains("1 topic with a single replica, though 3 brokers are online: lonely");
     }
 
     @Test
     void theQuorumIsLookedAt() {
-        assertThat(Finding.text(Diagnosis.quorum(null))).contains("does not answer");
+        assertThat(Finding.text(Diagnosis.quorum(null))).contains("does not respond");
         QuorumReport report = QuorumReport.of("c", Quorums.THREE, Quorums.REGISTERED, Typed.NOW_MS);
         assertThat(Finding.text(Diagnosis.quorum(report)))
                 .contains("Controller 3 is a voter", "quorum remove 3")
@@ -367,12 +369,12 @@ class ExplanationTest {
             moldau_connections_dropped_total{listener="OUT",cause="too_many_connections"} 0
             """), 0);
         assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
-                .contains("warning: The node at a did not find itself where it tells clients of listener OUT to come")
+                .contains("warning: The node at a could not reach itself at the advertised address of listener OUT")
                 .contains("warning: The node at a closed 1 connection to listener IN since its start: bad frame")
                 .contains("HTTP or TLS")
                 .contains("closed 3 connections to listener OUT since its start: bad request")
                 .contains("configs set logger")
-                .doesNotContain("listener IN to come")
+                .doesNotContain("address of listener IN")
                 .doesNotContain("idle")
                 .doesNotContain("too many");
     }
@@ -412,17 +414,17 @@ class ExplanationTest {
         topic("orders", partition(1, List.of(1), List.of(1)));
         dirs.put(1, List.of(new LogDir("/d", "", 1000, 15, true, Map.of(FIRST, 3L))));
         assertThat(Finding.text(Explanation.broker(picture(), 1)))
-                .contains("Log directory /d of broker 1 is full", "take no records of clients", "return by themselves");
+                .contains("Log directory /d of broker 1 is full", "reject produce requests", "resume automatically");
         assertThat(Finding.text(List.of(Explanation.partition(picture(), FIRST, List.of("orders")))))
-                .startsWith("problem: orders-0 takes no records of clients")
-                .contains("It is read", "Log directory /d of broker 1 is full");
+                .startsWith("problem: orders-0 rejects produce requests")
+                .contains("Reads", "Log directory /d of broker 1 is full");
         var node = new Diagnosis.NodeAnswer("a", true, "", new Scraped("""
             moldau_log_directory_space_level{directory="/ample"} 0
             moldau_log_directory_space_level{directory="/short"} 1
             moldau_log_directory_space_level{directory="/full"} 2
             """), 0);
         assertThat(Finding.text(Diagnosis.nodes(List.of(node))))
-                .contains("warning: The disk under /short of the node at a is short of space")
+                .contains("warning: The disk under /short of the node at a is low on space")
                 .contains("problem: The disk under /full of the node at a is full")
                 .doesNotContain("/ample");
     }

@@ -91,7 +91,7 @@ class GroupsCommandTest {
         assertThat(typed.run("groups reset-offsets idle --all-topics --execute " + where))
                 .isZero();
         assertThat(cluster.told).containsExactly("commit idle " + offsets, "closed");
-        assertThat(typed.out()).contains("are moved");
+        assertThat(typed.out()).contains("were reset");
     }
 
     @Test
@@ -104,7 +104,7 @@ class GroupsCommandTest {
                         "orders          0    90  80              20",
                         "orders          2     -  80              20",
                         "",
-                        "Nothing is changed; --execute does it.");
+                        "Nothing was changed; add --execute to apply it.");
         assertThat(cluster.told).containsExactly("closed");
     }
 

@@ -105,7 +105,7 @@ class LogDumpTest {
         Files.write(log, java.util.Arrays.copyOf(bytes, bytes.length - 3));
 
         assertThat(typed.run("log dump " + folder)).isEqualTo(1);
-        assertThat(typed.out()).contains("position: " + second + "  reason: no whole batch is here");
+        assertThat(typed.out()).contains("position: " + second + "  reason: the batch is incomplete");
     }
 
     @Test
@@ -171,7 +171,7 @@ class LogDumpTest {
 
         Files.write(snapshot, producer.put(20, (byte) 7).array());
         assertThat(typed.run("log dump " + snapshot)).isEqualTo(1);
-        assertThat(typed.out()).contains("DAMAGED", "no snapshot of producers");
+        assertThat(typed.out()).contains("DAMAGED", "not a complete producer snapshot");
 
         var aborted = ByteBuffer.allocate(34).putShort((short) 0);
         aborted.putLong(9).putLong(5).putLong(7).putLong(8);
@@ -180,6 +180,6 @@ class LogDumpTest {
         assertThat(typed.out()).contains("\"firstOffset\":5", "\"lastStableOffset\":8");
         Files.write(index, new byte[33]);
         assertThat(typed.run("log dump " + index)).isEqualTo(1);
-        assertThat(typed.out()).contains("no multiple of 34");
+        assertThat(typed.out()).contains("multiple of 34");
     }
 }

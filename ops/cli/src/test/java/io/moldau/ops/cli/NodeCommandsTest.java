@@ -52,9 +52,9 @@ class NodeCommandsTest {
         assertThat(typed.out().lines())
                 .containsExactly(
                         "ID  STATE               RACK  LISTENERS             LEADERS  PREFERRED  REPLICAS  LOG SIZE",
-                        " 1  serves, controller     -  PLAINTEXT://one:9092        2          2         2   2.0 KiB",
-                        " 2  serves                 -  host2:9092                  0          0         2   2.0 KiB",
-                        " 3  serves                 -  host3:9092                  0          0         1         -");
+                        " 1  online, controller     -  PLAINTEXT://one:9092        2          2         2   2.0 KiB",
+                        " 2  online                 -  host2:9092                  0          0         2   2.0 KiB",
+                        " 3  online                 -  host3:9092                  0          0         1         -");
     }
 
     @Test
@@ -96,11 +96,11 @@ class NodeCommandsTest {
 
         typed.machine.processes.add(6L);
         assertThat(typed.run("stop --pid 6 --when-safe")).isEqualTo(1);
-        assertThat(typed.error()).contains("/safe-to-stop does not say", "nothing listens");
+        assertThat(typed.error()).contains("/safe-to-stop does not report", "nothing listens");
 
         typed.machine.pausesUntilGone = 99;
         assertThat(typed.run("stop --pid 6 --timeout 12")).isEqualTo(1);
-        assertThat(typed.error()).contains("process 6 is stopping, 10 s", "runs still after 12 s");
+        assertThat(typed.error()).contains("process 6 is stopping, 10 s", "is still running after 12 s");
     }
 
     @Test
@@ -161,13 +161,13 @@ class NodeCommandsTest {
         assertThat(typed.out())
                 .contains("Log directory /bad of broker 2 cannot be used: gone")
                 .contains("orders-0 is offline")
-                .contains("Broker 3 tells clients to come to host3:9092, where from here the connection is refused")
+                .contains("Broker 3 advertises host3:9092, but from here the connection is refused")
                 .contains("The node at http://127.0.0.1:9644 is not ready")
                 .contains("may open 1000 files and has 900 open")
                 .contains("note: 1 idle group with unread records: idle (lag 5)");
 
         assertThat(typed.run("doctor --json --node http://other:1")).isEqualTo(1);
-        assertThat(typed.out()).contains("\"worst\": \"problem\"", "http://other:1 does not answer");
+        assertThat(typed.out()).contains("\"worst\": \"problem\"", "http://other:1 does not respond");
     }
 
     @Test
@@ -209,22 +209,23 @@ class NodeCommandsTest {
     @Test
     void explanationsAreAskedOfTheCluster() {
         assertThat(typed.run("explain partition orders-0")).isZero();
-        assertThat(typed.out()).startsWith("ok: orders-0 is well");
+        assertThat(typed.out()).startsWith("ok: orders-0 is healthy");
         String replica = "/api/v1/topics/orders/partitions/0/replica/why";
         typed.machine.answer(
                 ADMIN + replica, 200, "{\"findings\":[{\"severity\":\"warning\",\"text\":\"It moves.\"}]}");
         typed.machine.answer("http://far:1" + replica, 401, "{}");
         assertThat(typed.run("explain partition orders-0")).isZero();
-        assertThat(typed.out()).contains("ok: orders-0 is well", "warning: It moves.");
+        assertThat(typed.out()).contains("ok: orders-0 is healthy", "warning: It moves.");
         assertThat(typed.run("explain partition orders-0 --node http://far:1 --node http://gone:1"))
                 .isZero();
         assertThat(typed.out())
-                .contains("http://far:1 does not tell of its replica: it wants a login, and this command has no user")
-                .contains("http://gone:1 does not tell of its replica: nothing listens there");
+                .contains("http://far:1 does not report on its replica: it requires authentication, and this"
+                        + " command has no credentials")
+                .contains("http://gone:1 does not report on its replica: nothing listens there");
         assertThat(typed.run("explain broker 2 --json")).isZero();
         assertThat(typed.out()).contains("\"subject\": \"broker 2\"", "\"severity\": \"ok\"");
         assertThat(typed.run("explain partition orders")).isEqualTo(1);
-        assertThat(typed.error()).contains("'orders' names no partition", "orders-3");
+        assertThat(typed.error()).contains("'orders' is not a partition", "orders-3");
 
         assertThat(typed.run("explain group nobody")).isZero();
         assertThat(typed.out()).contains("no group nobody");

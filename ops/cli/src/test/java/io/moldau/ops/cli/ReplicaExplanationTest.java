@@ -29,21 +29,21 @@ class ReplicaExplanationTest {
                 .startsWith("problem: The replica of orders-0 on broker 2 cannot be used")
                 .contains("No other broker has a replica", "because '/d/orders-0' has a hole");
         assertThat(text(ReplicaExplanation.unusable(FIRST, 2, "x", false)))
-                .contains("copied from another replica by itself");
+                .contains("copied from another replica automatically");
     }
 
     @Test
     void aLogThatCannotBeCompactedIsTold() {
         assertThat(text(ReplicaExplanation.uncleanable(FIRST, 1, 3, 90_000, "'/d/x.log' is damaged")))
                 .startsWith("warning: The replica of orders-0 on broker 1 is not compacted")
-                .contains("failed 3 times in a row", "tried again in 90 s", "because '/d/x.log' is damaged");
+                .contains("failed 3 times in a row", "retried in 90 s", "because '/d/x.log' is damaged");
     }
 
     @Test
     void damageIsAProblemOnlyWhereNobodyHasTheRecords() {
         assertThat(text(ReplicaExplanation.damaged(FIRST, 1, List.of(new Place("'/d/x.log' at byte 7", 5, 9, false)))))
                 .startsWith("warning: ")
-                .contains("in 1 place;", "at byte 7, with the records from offset 5 to 8", "by itself");
+                .contains("in 1 place;", "at byte 7, with the records from offset 5 to 8", "automatically");
         assertThat(text(ReplicaExplanation.damaged(
                         FIRST, 1, List.of(new Place("an index", 5, 5, false), new Place("a log", 5, 6, true)))))
                 .startsWith("problem: ")
@@ -55,10 +55,12 @@ class ReplicaExplanationTest {
         assertThat(text(moving(MIB, null, false)))
                 .startsWith("note: The replica of orders-0 on broker 1 moves from /a to /b: 1.0 MiB of 4.0 MiB")
                 .doesNotContain("because");
-        assertThat(text(moving(MIB, MIB, false))).startsWith("note: ").contains("holds moves back\n");
+        assertThat(text(moving(MIB, MIB, false))).startsWith("note: ").contains("throttles moves\n");
         assertThat(text(moving(MIB, 100L, false))).startsWith("warning: ").contains("the rest takes 8 hours");
         assertThat(text(moving(MIB, 0L, false))).startsWith("warning: ").contains("the rest takes for ever");
-        assertThat(text(moving(4 * MIB, null, true))).startsWith("note: ").contains("the controller has to take note");
+        assertThat(text(moving(4 * MIB, null, true)))
+                .startsWith("note: ")
+                .contains("the controller must acknowledge the move");
     }
 
     private static Finding moving(long copied, @Nullable Long limit, boolean awaits) {

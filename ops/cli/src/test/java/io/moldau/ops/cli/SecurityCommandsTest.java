@@ -19,11 +19,11 @@ class SecurityCommandsTest {
     @Test
     void rightsAreAddedListedAndRemoved() {
         assertThat(typed.run("acls list")).isZero();
-        assertThat(typed.out()).isEqualTo("There are no such rights.\n");
+        assertThat(typed.out()).isEqualTo("No ACLs match.\n");
 
         assertThat(typed.run("acls add User:alice --allow read,describe --topic orders --group billing"))
                 .isZero();
-        assertThat(typed.out()).contains("Added: 4 rights");
+        assertThat(typed.out()).contains("Added: 4 ACLs");
         assertThat(typed.run("acls add User:eve --deny all --topic secret- --prefixed --host 10.0.0.1"))
                 .isZero();
         typed.out();
@@ -44,24 +44,24 @@ class SecurityCommandsTest {
 
         assertThat(typed.run("acls remove User:alice --topic orders --operation read --dry-run"))
                 .isZero();
-        assertThat(typed.out()).contains("Would be removed: 1 right");
+        assertThat(typed.out()).contains("Would be removed: 1 ACL");
         assertThat(typed.run("acls remove User:alice --topic orders")).isZero();
-        assertThat(typed.out()).contains("Removed: 2 rights");
+        assertThat(typed.out()).contains("Removed: 2 ACLs");
         assertThat(typed.run("acls remove User:alice --cluster")).isZero();
-        assertThat(typed.out()).isEqualTo("User:alice has no such rights.\n");
+        assertThat(typed.out()).isEqualTo("User:alice has no matching ACLs.\n");
         assertThat(cluster.acls).hasSize(3);
     }
 
     @Test
     void rightsThatCannotBeAreNamed() {
         assertThat(typed.run("acls add User:alice --topic orders")).isEqualTo(1);
-        assertThat(typed.error()).contains("Nothing was said that User:alice may do", "--allow");
+        assertThat(typed.error()).contains("No operations were given that User:alice may do", "--allow");
         assertThat(typed.run("acls add User:alice --allow read")).isEqualTo(1);
         assertThat(typed.error()).contains("--topic");
         assertThat(typed.run("acls add alice --allow read --topic t")).isEqualTo(1);
         assertThat(typed.error()).contains("Write User:alice");
         assertThat(typed.run("acls add User:alice --allow reed --topic t")).isEqualTo(1);
-        assertThat(typed.error()).contains("'reed' is no operation", "read, write");
+        assertThat(typed.error()).contains("'reed' is not an operation", "read, write");
         assertThat(cluster.told).isEmpty();
     }
 

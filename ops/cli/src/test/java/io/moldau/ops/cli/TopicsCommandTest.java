@@ -97,13 +97,13 @@ class TopicsCommandTest {
     @Test
     void whatCannotBeChangedIsToldBeforeAnythingIsAsked() {
         assertThat(typed.run("topics alter orders")).isEqualTo(1);
-        assertThat(typed.error()).contains("Nothing was said", "--unset");
+        assertThat(typed.error()).contains("No change was given for", "--unset");
 
         assertThat(typed.run("topics alter orders -p 2")).isEqualTo(1);
         assertThat(typed.error()).contains("has 4 partitions", "only be added");
 
         assertThat(typed.run("topics alter orders -r 4")).isEqualTo(1);
-        assertThat(typed.error()).contains("3 brokers serve", "from 1 to 3");
+        assertThat(typed.error()).contains("3 brokers are online", "from 1 to 3");
     }
 
     @Test

@@ -55,8 +55,8 @@ class TransactionExplanationTest {
                                 BILLS, held(3, 3, producer(4001, 3)))))
                 .contains("note: Transaction pay is open since ", "(5 s), by producer 4001 in epoch 7")
                 .contains("coordinated by broker 2", "transaction.timeout.ms=60000")
-                .contains("because orders-0: readers of committed records stop at 10, 4 records before the end, 14")
-                .contains("because bills-1: readers of committed records stop at 3, 0 records before the end");
+                .contains("because orders-0: read_committed consumers stop at 10, 4 records before the end, 14")
+                .contains("because bills-1: read_committed consumers stop at 3, 0 records before the end");
     }
 
     @Test
@@ -64,14 +64,14 @@ class TransactionExplanationTest {
         assertThat(why(transaction("Ongoing", 40_000), Map.of())).startsWith("warning: ");
         assertThat(why(transaction("Ongoing", 100_000), Map.of()))
                 .startsWith("problem: ")
-                .contains("longer than its time-out", "transactional.id=pay");
+                .contains("longer than its timeout", "transactional.id=pay");
         assertThat(why(transaction("PrepareCommit", 100), Map.of()))
                 .startsWith("note: ")
                 .contains("is being committed", "marker");
         assertThat(why(transaction("PrepareAbort", 100_000), Map.of()))
                 .startsWith("problem: ")
                 .contains("is being aborted", "broker 2")
-                .contains("because orders-0 does not answer", "explain partition orders-0");
+                .contains("because orders-0 does not respond", "explain partition orders-0");
     }
 
     @Test
@@ -90,7 +90,7 @@ class TransactionExplanationTest {
         assertThat(why(
                         transaction("Ongoing", 100),
                         Map.of(ORDERS, held(2, 9, producer(4001, 5), producer(77, 2)), BILLS, held(1, 1))))
-                .contains("what holds them there is producer 77, not this one", "--partition orders-0");
+                .contains("they are blocked by producer 77, not this one", "--partition orders-0");
     }
 
     private static String partition(Held held, Transaction... known) {
@@ -102,11 +102,11 @@ class TransactionExplanationTest {
     void aPartitionSaysWhoHoldsItBack() {
         assertThat(partition(held(9, 9, producer(1, -1)))).startsWith("ok: No transaction is open in orders-0");
         assertThat(partition(held(4, 9, producer(4001, 4)), transaction("Ongoing", 1_000)))
-                .startsWith("warning: Readers of committed records stop at 4 in orders-0, 5 records before the end")
+                .startsWith("warning: Consumers with read_committed stop at 4 in orders-0, 5 records before the end")
                 .contains("producer 4001 has a transaction open there since offset 4")
                 .contains("because Transaction pay is open");
         assertThat(Finding.text(TransactionExplanation.partition(ORDERS, null, Map.of(), 0)))
-                .contains("orders-0 does not answer");
+                .contains("orders-0 does not respond");
     }
 
     @Test
@@ -114,7 +114,7 @@ class TransactionExplanationTest {
         assertThat(partition(held(4, 9, producer(5, 4))))
                 .startsWith("problem: ")
                 .contains(
-                        "No coordinator knows of it: it hangs",
+                        "No coordinator knows of it: it is a hanging transaction",
                         "--partition 0 --start-offset 4",
                         "1970-01-01T00:00:05Z");
     }
@@ -133,7 +133,7 @@ class TransactionExplanationTest {
         assertThat(typed.run("explain transaction")).isZero();
         assertThat(typed.out()).contains("pay  Ongoing       3      4001");
         assertThat(typed.run("explain transaction pay")).isZero();
-        assertThat(typed.out()).contains("orders-0: readers of committed records stop at 4, 5 records");
+        assertThat(typed.out()).contains("orders-0: read_committed consumers stop at 4, 5 records");
         assertThat(typed.run("explain transaction --producer-id 4001 --json")).isZero();
         assertThat(typed.out()).contains("\"subject\": \"transaction pay\"");
         assertThat(typed.run("explain transaction --partition orders-0")).isZero();
@@ -142,7 +142,7 @@ class TransactionExplanationTest {
         assertThat(typed.run("explain transaction other")).isEqualTo(1);
         assertThat(typed.error()).contains("no transaction other");
         assertThat(typed.run("explain transaction --producer-id 5")).isEqualTo(1);
-        assertThat(typed.error()).contains("No transaction is known of producer 5", "--partition");
+        assertThat(typed.error()).contains("No transaction was found for producer 5", "--partition");
         assertThat(typed.run("explain transaction pay --partition orders-0")).isEqualTo(1);
         assertThat(typed.error()).contains("exclude each other");
     }
@@ -153,7 +153,7 @@ class TransactionExplanationTest {
         for (String name : List.of("RECORD_TOO_LARGE", "10", "RecordTooLargeException", "message_too_large")) {
             if (name.equals("RECORD_TOO_LARGE")) {
                 assertThat(typed.run("explain error " + name)).isEqualTo(1);
-                assertThat(typed.error()).contains("is no error of Kafka's protocol", "nearest");
+                assertThat(typed.error()).contains("is not an error of the Kafka protocol", "nearest");
                 continue;
             }
             assertThat(typed.run("explain error " + name)).as(name).isZero();

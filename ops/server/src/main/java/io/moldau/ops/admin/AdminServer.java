@@ -131,8 +131,8 @@ public final class AdminServer implements AutoCloseable {
         } catch (IOException e) {
             throw new StartException(
                     "The admin listener cannot bind " + listener + ": " + e.getMessage()
-                            + ". Free the port, set admin.listener to another one, or leave it unset to have a free"
-                            + " port taken.",
+                            + ". Free the port, set admin.listener to another one, or leave it unset to use a free"
+                            + " port.",
                     e);
         }
     }
@@ -152,7 +152,7 @@ public final class AdminServer implements AutoCloseable {
             }
             var server = HttpServer.create(new InetSocketAddress(wanted.getAddress(), 0), BACKLOG);
             LOG.info(
-                    "the default admin port is taken, another one is used port={} instead={}",
+                    "the default admin port is in use, so another one is used port={} instead={}",
                     address.port(),
                     server.getAddress().getPort());
             return server;
@@ -241,13 +241,13 @@ public final class AdminServer implements AutoCloseable {
                 allowed(exchange, path, node, node == null ? Rights.ALL : rights(exchange, node, LoginState.ANONYMOUS));
             case USER -> login(exchange, path, node, Objects.requireNonNull(headers.login()));
             case OTHER_NAME -> fail(exchange, FORBIDDEN, "this interface is for this machine only");
-            case OTHER_SITE -> fail(exchange, FORBIDDEN, "a page from elsewhere has no business here");
+            case OTHER_SITE -> fail(exchange, FORBIDDEN, "cross-site requests are not allowed");
             case NOT_FROM_OUTSIDE ->
                 fail(
                         exchange,
                         FORBIDDEN,
-                        "beyond loopback only health and metrics are shown; set admin.token to have the rest"
-                                + " behind a login");
+                        "only health and metrics are served to other hosts; set admin.token to serve the rest"
+                                + " with authentication");
             case NO_LOGIN -> askForLogin(exchange);
         }
     }
@@ -255,7 +255,7 @@ public final class AdminServer implements AutoCloseable {
     private void login(HttpExchange exchange, String path, @Nullable Observed node, Access.Login login)
             throws IOException {
         if (node == null) {
-            fail(exchange, UNAVAILABLE, "the node is starting, and does not know its users yet");
+            fail(exchange, UNAVAILABLE, "the node is starting and has not loaded its users yet");
             return;
         }
         switch (node.operators().login(login.user(), login.password(), address(exchange))) {
@@ -264,7 +264,7 @@ public final class AdminServer implements AutoCloseable {
             case PasswordLogin.Outcome.Refused() -> askForLogin(exchange);
             case PasswordLogin.Outcome.TooManyGuesses() -> {
                 exchange.getResponseHeaders().set("Retry-After", "1");
-                fail(exchange, TOO_MANY, "too many wrong passwords; this one was not looked at");
+                fail(exchange, TOO_MANY, "too many failed authentications; this attempt was not checked");
             }
         }
     }
@@ -275,9 +275,9 @@ public final class AdminServer implements AutoCloseable {
                 exchange,
                 UNAUTHORIZED,
                 access.users()
-                        ? "log in as a user of this node's listeners"
+                        ? "authenticate as a user of this node's listeners"
                                 + (access.token().isEmpty() ? "" : ", or with admin.token as the password")
-                        : "log in: any name, and admin.token as the password");
+                        : "authenticate with any name and admin.token as the password");
     }
 
     private static Rights rights(HttpExchange exchange, Observed node, String principal) {
@@ -335,7 +335,8 @@ public final class AdminServer implements AutoCloseable {
         try {
             mine = Api.isOpen(path) || answers.tryAcquire(ANSWER_WAIT_SECONDS, TimeUnit.SECONDS);
             if (!mine) {
-                throw new Refusal(UNAVAILABLE, "others are asking; this node answers " + ANSWERS + " at a time");
+                throw new Refusal(
+                        UNAVAILABLE, "too many concurrent requests; this node handles " + ANSWERS + " at a time");
             }
             Object answer = node.api()
                     .answer(
@@ -386,7 +387,7 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         if (!mayScrape()) {
-            fail(exchange, UNAVAILABLE, "others are scraping; once is enough for a node");
+            fail(exchange, UNAVAILABLE, "too many concurrent scrapes; retry later");
             return;
         }
         try {

@@ -134,7 +134,7 @@ final class Api {
 
     private static Object answered(Answers.@Nullable QuorumAnswer quorum) {
         if (quorum == null) {
-            throw new Refusal(503, "the metadata quorum has no leader that answers");
+            throw new Refusal(503, "the metadata quorum has no leader that responds");
         }
         return quorum;
     }
@@ -157,7 +157,7 @@ final class Api {
     Object answer(String rawPath, @Nullable String rawQuery, Rights rights) {
         Routes.Match match = routes.find(rawPath, rawQuery, rights);
         if (match == null) {
-            throw new Refusal(404, "there is nothing at " + rawPath + "; " + DESCRIPTION + " says what there is");
+            throw new Refusal(404, "there is nothing at " + rawPath + "; " + DESCRIPTION + " lists the routes");
         }
         return match.answer();
     }

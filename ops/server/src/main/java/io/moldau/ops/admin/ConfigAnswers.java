@@ -28,7 +28,7 @@ final class ConfigAnswers {
             throw new Refusal(
                     404,
                     "this is node " + node.config().nodeId()
-                            + ", and settings of a broker are told by the broker: ask node " + id
+                            + ", and each broker reports only its own settings: use node " + id
                             + "'s own admin listener, or 'moldau configs show broker " + id + " --all'");
         }
         return answer(

@@ -35,8 +35,8 @@ record Need(
         if (!rights.allow(operation, type, name)) {
             throw new Refusal(
                     403,
-                    "this takes the right to " + operation + " on " + type + " " + name
-                            + "; an administrator can grant it by an ACL");
+                    "this requires the permission " + operation + " on " + type + " " + name
+                            + "; an administrator can grant it with an ACL");
         }
     }
 }

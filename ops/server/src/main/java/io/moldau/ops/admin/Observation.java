@@ -71,8 +71,9 @@ final class Observation {
         if (broker != null && node.isRecovering()) {
             LogRecovery.Progress progress = broker.logs().recovery().progress();
             reasons.add("recovering: " + progress.logsLeft() + " of " + progress.logs()
-                    + " logs are still to be checked after a crash, " + progress.bytesLeft() + " of " + progress.bytes()
-                    + " bytes; all others are served");
+                    + " logs remain to be recovered after an unclean shutdown, " + progress.bytesLeft() + " of "
+                    + progress.bytes()
+                    + " bytes; all others are online");
         }
         // A node that only refuses records serves readers and groups, and is the one where space is to be made: nobody
         // is helped by taking it away.

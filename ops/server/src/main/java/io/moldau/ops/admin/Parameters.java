@@ -63,7 +63,10 @@ record Parameters(Map<String, String> path, Map<String, String> query, Rights ri
         var others = new TreeSet<>(query.keySet());
         others.removeAll(Set.of(names));
         if (!others.isEmpty()) {
-            throw new Refusal(400, "the query has no " + others.first() + "; it may have " + String.join(", ", names));
+            throw new Refusal(
+                    400,
+                    "the query has the unknown parameter " + others.first() + "; allowed are "
+                            + String.join(", ", names));
         }
         return this;
     }

@@ -62,7 +62,7 @@ final class RecordAnswers {
         var name = new TopicPartition(topic.name(), id);
         RecordSource source = source(name, partition);
         if (source == null) {
-            throw new Refusal(503, name + " is offline: it has no leader, so nobody can read it");
+            throw new Refusal(503, name + " is offline: it has no leader, so it cannot be read");
         }
         RecordQuery query = query(asked);
         return oneOfFew(() -> new RecordSearch(source, query, node.time()).run(name, partition.leader()));
@@ -141,7 +141,7 @@ final class RecordAnswers {
         Long timestamp = asked.number("time", 0, Long.MAX_VALUE);
         boolean newest = asked.flag("newest");
         if ((offset == null ? 0 : 1) + (timestamp == null ? 0 : 1) + (newest ? 1 : 0) > 1) {
-            throw new Refusal(400, "say one of offset, time and newest");
+            throw new Refusal(400, "give only one of offset, time and newest");
         }
         RecordQuery.Start start = newest
                 ? new RecordQuery.Start.Newest()
@@ -155,12 +155,12 @@ final class RecordAnswers {
         String text = asked.text("key");
         String hex = asked.text("keyHex");
         if (text != null && hex != null) {
-            throw new Refusal(400, "say one of key and keyHex");
+            throw new Refusal(400, "give only one of key and keyHex");
         }
         try {
             return text != null ? Bytes.ofText(text) : hex != null ? Bytes.ofHex(hex) : null;
         } catch (IllegalArgumentException e) {
-            throw new Refusal(400, "the key is not as it has to be: " + e.getMessage());
+            throw new Refusal(400, "the key is invalid: " + e.getMessage());
         }
     }
 
@@ -169,7 +169,7 @@ final class RecordAnswers {
         try {
             mine = searches.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS);
             if (!mine) {
-                throw new Refusal(503, "others are searching, and a node does " + SEARCHES + " searches at a time");
+                throw new Refusal(503, "too many concurrent searches; a node runs " + SEARCHES + " searches at a time");
             }
             return search.get();
         } catch (SourceException e) {

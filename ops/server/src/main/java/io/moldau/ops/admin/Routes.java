@@ -101,7 +101,7 @@ final class Routes {
         try {
             return URLDecoder.decode(raw, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(400, "'" + raw + "' is not encoded as a part of an address is");
+            throw new Refusal(400, "'" + raw + "' is not validly URL-encoded");
         }
     }
 }

@@ -75,7 +75,7 @@ final class WhyAnswers {
                 .toList()));
         for (int silent : report.silent()) {
             findings.add(Finding.warning(
-                    "Broker " + silent + " does not say which groups it coordinates.",
+                    "Broker " + silent + " did not list the groups that it coordinates.",
                     "Check that its advertised address can be reached from here, and that the process is not stuck."));
         }
         Answers.Findings answer = answer("cluster", Diagnosis.concluded(picture, findings));

@@ -64,7 +64,7 @@ public record Bytes(
         try {
             return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("this is no text: " + e.getMessage(), e);
+            throw new IllegalArgumentException("not valid Unicode text: " + e.getMessage(), e);
         }
     }
 }

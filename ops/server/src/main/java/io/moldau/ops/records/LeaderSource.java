@@ -44,7 +44,7 @@ public final class LeaderSource implements RecordSource {
 
     private <T> T told(@Nullable T answer) {
         if (answer == null) {
-            throw new SourceException("the leader of " + partition + " does not answer");
+            throw new SourceException("the leader of " + partition + " does not respond");
         }
         return answer;
     }

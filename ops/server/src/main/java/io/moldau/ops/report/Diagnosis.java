@@ -46,10 +46,10 @@ public final class Diagnosis {
 
     /// @param quorum null if nobody could tell
     public static List<Finding> quorum(@Nullable QuorumReport quorum) {
-        String look = "'moldau quorum status --bootstrap-controller HOST:PORT' shows who is there.";
+        String look = "'moldau quorum status --bootstrap-controller HOST:PORT' shows which are running.";
         if (quorum == null) {
             return List.of(Finding.problem(
-                    "The metadata quorum does not answer: topics, settings and leaders cannot change.",
+                    "The metadata quorum does not respond: topics, settings and leaders cannot change.",
                     "Start controllers until a majority runs. " + look));
         }
         List<Finding> findings = new ArrayList<>();
@@ -63,13 +63,13 @@ public final class Diagnosis {
             boolean leads = voter.id() == quorum.leaderId();
             if (!leads && voter.sinceFetchMs().orElse(Long.MAX_VALUE) > SILENT_MS && quorum.leaderId() >= 0) {
                 findings.add(Finding.warning(
-                        "Controller " + voter.id() + " is a voter, and the leader has not heard of it lately.",
-                        "Start it, or take its vote away: 'moldau quorum remove " + voter.id() + "'."));
+                        "Controller " + voter.id() + " is a voter, but has not contacted the leader recently.",
+                        "Start it, or remove it from the voters: 'moldau quorum remove " + voter.id() + "'."));
             }
         }
         if (voters.size() % 2 == 0 && !voters.isEmpty()) {
             findings.add(Finding.note(
-                    "The metadata quorum has " + voters.size() + " voters: it survives as many failures as with "
+                    "The metadata quorum has " + voters.size() + " voters: it tolerates no more failures than with "
                             + (voters.size() - 1) + ".",
                     "Add or remove one with 'moldau quorum'."));
         }
@@ -126,13 +126,13 @@ public final class Diagnosis {
             findings.add(Finding.warning(
                     elsewhere + " of " + total
                             + " partitions are not led by their preferred broker: the load is uneven.",
-                    "It evens out by itself where auto.leader.rebalance.enable is on; 'moldau brokers' shows who leads"
-                            + " how much."));
+                    "Leaders are rebalanced automatically if auto.leader.rebalance.enable is on; 'moldau"
+                            + " brokers' shows the leader counts."));
         }
         if (!single.isEmpty()) {
             findings.add(Finding.note(
                     Words.count(single.size(), "topic") + " with a single replica, though " + serving
-                            + " brokers serve: " + single.stream().limit(5).collect(Collectors.joining(", "))
+                            + " brokers are online: " + single.stream().limit(5).collect(Collectors.joining(", "))
                             + (single.size() > 5 ? " and more" : "") + ".",
                     "'moldau topics alter TOPIC -r 3' adds replicas."));
         }
@@ -235,10 +235,10 @@ public final class Diagnosis {
             if (itself == 0) {
                 // A forwarded port is one that the node itself does not come by.
                 findings.add(Finding.warning(
-                        "The node at " + node.url() + " did not find itself where it tells clients of listener "
-                                + listener + " to come; they fail, unless they come by a forwarded port.",
-                        "Set its advertised.listeners to an address that clients reach; its log says what it found"
-                                + " there (\"clients will fail\")."));
+                        "The node at " + node.url() + " could not reach itself at the advertised address of listener "
+                                + listener + "; clients will fail too, unless they use a forwarded port.",
+                        "Set its advertised.listeners to an address that clients can reach; its log has the"
+                                + " details (\"clients will fail\")."));
             }
         });
         return findings;
@@ -247,12 +247,12 @@ public final class Diagnosis {
     private static List<Finding> certificates(NodeAnswer node) {
         List<Finding> findings = new ArrayList<>();
         double now = node.metrics().value("moldau_node_time_seconds").orElse(0);
-        String remedy = "Put a new one where ssl.keystore.location says; the node takes it without a restart.";
+        String remedy = "Replace the file at ssl.keystore.location; the node reloads it without a restart.";
         node.metrics().values("moldau_tls_certificate_expiry_time_seconds").forEach((listener, ends) -> {
             String whose = "The certificate of listener " + listener + " of the node at " + node.url();
             long days = Math.round((ends - now) / SECONDS_A_DAY);
             if (ends < now) {
-                findings.add(Finding.problem(whose + " has expired: clients refuse it.", remedy));
+                findings.add(Finding.problem(whose + " has expired: clients reject it.", remedy));
             } else if (days < DAYS_TO_RENEW) {
                 findings.add(Finding.warning(whose + " expires in " + Words.count(days, "day") + ".", remedy));
             }
@@ -261,7 +261,7 @@ public final class Diagnosis {
             if (refused > 0) {
                 findings.add(Finding.warning(
                         "The node at " + node.url() + " cannot use the new certificate of listener " + listener
-                                + ", and shows the old one.",
+                                + ", and still presents the old one.",
                         "Its log says why (\"new certificates cannot be used\")."));
             }
         });
@@ -272,19 +272,17 @@ public final class Diagnosis {
     private static List<Finding> full(NodeAnswer node) {
         List<Finding> findings = new ArrayList<>();
         node.metrics().values("moldau_log_directory_space_level").forEach((directory, level) -> {
-            String remedy =
-                    "Delete records or topics, lower retention.ms or retention.bytes, or make room on the disk.";
+            String remedy = "Delete records or topics, lower retention.ms or retention.bytes, or free disk space.";
             if (level >= FULL) {
                 findings.add(Finding.problem(
                         "The disk under " + directory + " of the node at " + node.url()
-                                + " is full: partitions there take no records of clients, and metadata cannot grow for"
-                                + " long.",
-                        remedy + " Writes return by themselves."));
+                                + " is full: its partitions reject produce requests, and metadata writes will soon fail"
+                                + " too.",
+                        remedy + " Writes resume automatically."));
             } else if (level > 0) {
                 findings.add(Finding.warning(
                         "The disk under " + directory + " of the node at " + node.url()
-                                + " is short of space: topics over their moldau.storage.budget.bytes take no records"
-                                + " of clients.",
+                                + " is low on space: topics over their moldau.storage.budget.bytes reject produce requests.",
                         remedy));
             }
         });
@@ -299,7 +297,8 @@ public final class Diagnosis {
                     if (logs > 0) {
                         findings.add(Finding.warning(
                                 "The node at " + node.url() + " cannot compact " + Words.count(Math.round(logs), "log")
-                                        + " in " + directory + "; they grow. It tries again by itself.",
+                                        + " in " + directory
+                                        + "; they keep growing. Compaction is retried automatically.",
                                 "Its log says which and why (\"cannot be compacted\"); so does"
                                         + " /api/v1/topics/TOPIC/partitions/N/why of its admin listener."));
                     }
@@ -314,25 +313,27 @@ public final class Diagnosis {
             int blank = key.lastIndexOf(' ');
             String listener = blank < 0 ? key : key.substring(0, blank);
             String cause = key.substring(blank + 1);
-            String look = " Who it was: 'moldau configs set logger NODE io.moldau.broker.net=DEBUG', and its log.";
+            String look = " To identify the clients, run 'moldau configs set logger NODE"
+                    + " io.moldau.broker.net=DEBUG' and read the node's log.";
             String remedy = switch (cause) {
                 case "bad_frame" ->
-                    "Something speaks HTTP or TLS to a plaintext port, or sends more than"
-                            + " socket.request.max.bytes; check the client's address and security.protocol."
+                    "A client sends HTTP or TLS to a plaintext port, or more than socket.request.max.bytes;"
+                            + " check its address and security.protocol."
                             + look;
                 case "tls" ->
-                    "The two did not agree on TLS: a client without TLS, one that does not trust the node's"
-                            + " certificate, or one whose own certificate is missing, expired or of an"
-                            + " authority that is not in ssl.truststore.location." + look;
+                    "The TLS handshake failed: a client does not use TLS, does not trust the node's"
+                            + " certificate, or has a certificate that is missing, expired or from an authority that is"
+                            + " not in ssl.truststore.location." + look;
                 case "bad_request" ->
-                    "A client sends requests that do not exist here, or not in that version: is it older than"
-                            + " Kafka 2.1, does it use SASL on a PLAINTEXT listener, or features that are not"
-                            + " built yet?" + look;
-                case "too_many_connections" -> "Raise max.connections, or find who opens so many." + look;
+                    "A client sends unsupported requests or versions: it may be older than Kafka 2.1, use"
+                            + " SASL on a PLAINTEXT listener, or use a feature that Moldau does not have." + look;
+                case "too_many_connections" -> "Raise max.connections, or find the client that opens so many." + look;
                 case "file_descriptors" ->
-                    "Raise the limit of open files (ulimit -n) and restart it, or find who opens so many." + look;
+                    "Raise the open file limit (ulimit -n) and restart the node, or find the client that"
+                            + " opens so many." + look;
                 case "too_many_connections_per_ip" ->
-                    "Raise max.connections.per.ip or max.connections.per.ip.overrides, or find who opens so" + " many."
+                    "Raise max.connections.per.ip or max.connections.per.ip.overrides, or find the client"
+                            + " that opens so many."
                             + look;
                 default -> "";
             };
@@ -350,8 +351,8 @@ public final class Diagnosis {
         if (ms > SKEW_MS) {
             findings.add(Finding.warning(
                     "The clock of " + ahead + " is " + Math.round(ms / 1000.0) + " s ahead of that of " + behind + ".",
-                    "Have the machines keep time (chrony, systemd-timesyncd): retention and look-ups by time"
-                            + " go by it."));
+                    "Synchronize the clocks (chrony, systemd-timesyncd): retention and timestamp lookups"
+                            + " depend on them."));
         }
     }
 }

@@ -34,7 +34,7 @@ public final class Explanation {
             return Finding.problem(
                     "There is no topic " + asked.topic() + ".",
                     nearest == null
-                            ? "There are no topics at all: 'moldau topics create' makes one."
+                            ? "There are no topics at all: 'moldau topics create' creates one."
                             : "The nearest name is " + nearest + "; 'moldau topics list --internal' shows all.");
         }
         return topic.partitions().stream()
@@ -55,12 +55,12 @@ public final class Explanation {
                 ? null
                 : Finding.problem(
                                 asked
-                                        + " takes no records of clients: its leader has no space for them. It is read,"
-                                        + " and everything else goes on.",
+                                        + " rejects produce requests: its leader is out of disk space. Reads and all other requests"
+                                        + " still work.",
                                 partition.isr().size() < 2
                                         ? ""
-                                        : "Another in-sync replica with space would lead within seconds: make some on"
-                                                + " any of brokers " + ids(partition.isr()) + ".")
+                                        : "Leadership moves within seconds to an in-sync replica with disk space: free some on any"
+                                                + " of brokers " + ids(partition.isr()) + ".")
                         .because(List.of(full(dir, partition.leader())));
     }
 
@@ -76,15 +76,15 @@ public final class Explanation {
         return Finding.problem(
                 "Log directory " + dir.path() + " of broker " + broker + " is full, with "
                         + Words.bytes(dir.usableBytes()) + " of " + Words.bytes(dir.totalBytes())
-                        + " left: its partitions take no records of clients, and do everything else.",
-                "Delete records or topics, lower retention.ms or retention.bytes, add disk, or move replicas; writes"
-                        + " return by themselves.");
+                        + " left: its partitions reject produce requests, and serve all others.",
+                "Delete records or topics, lower retention.ms or retention.bytes, add disk space, or move"
+                        + " replicas; writes resume automatically.");
     }
 
     public static Finding partition(Picture picture, Topic topic, Partition partition) {
         String name = topic.name() + "-" + partition.id();
         if (partition.offline()) {
-            return Finding.problem(name + " is offline: it has no leader, so nobody can write to it or read it.", "")
+            return Finding.problem(name + " is offline: it has no leader, so it cannot be written or read.", "")
                     .because(whyOffline(picture, topic, partition));
         }
         int asked = picture.minInsync(topic);
@@ -93,24 +93,24 @@ public final class Explanation {
         int needed = Math.min(asked, have);
         if (partition.isr().size() < needed) {
             return Finding.problem(
-                            name + " takes no writes with acks=all: "
+                            name + " rejects writes with acks=all: "
                                     + partition.isr().size() + " of " + have
-                                    + " replicas are in sync, min.insync.replicas asks for " + needed + ".",
+                                    + " replicas are in sync, min.insync.replicas requires " + needed + ".",
                             "")
                     .because(whyNotInSync(picture, partition));
         }
         if (partition.underReplicated()) {
             return Finding.warning(
                             name + " is under-replicated: " + partition.isr().size() + " of " + have
-                                    + " replicas are in sync. It serves.",
+                                    + " replicas are in sync. It is online.",
                             "")
                     .because(whyNotInSync(picture, partition));
         }
         if (asked > have) {
             return Finding.note(
-                    name + " is well, and has " + Words.count(have, "replica") + ": min.insync.replicas=" + asked
-                            + " counts as " + have + " there, so a write may be on fewer brokers than it seems to ask"
-                            + " for.",
+                    name + " is healthy, and has " + Words.count(have, "replica") + ": min.insync.replicas=" + asked
+                            + " counts as " + have
+                            + " there, so a write may be on fewer brokers than the setting suggests.",
                     "Add replicas ('moldau topics alter " + topic.name() + " -r " + asked + "'), or lower it ('moldau"
                             + " configs set topic " + topic.name() + " min.insync.replicas=" + have + "').");
         }
@@ -119,18 +119,17 @@ public final class Explanation {
             LogDir full = fullDir(picture, preferred, new TopicPartition(topic.name(), partition.id()));
             if (full != null) {
                 return Finding.note(
-                                name + " is well: broker " + partition.leader()
-                                        + " leads, for its preferred one has no space for records.",
-                                "It moves back by itself when there is space again, where auto.leader.rebalance.enable"
-                                        + " is on.")
+                                name + " is healthy: broker " + partition.leader()
+                                        + " leads, because the preferred leader is out of disk space.",
+                                "Leadership moves back once there is disk space, if auto.leader.rebalance.enable is on.")
                         .because(List.of(full(full, preferred)));
             }
             return Finding.note(
-                    name + " is well, led by broker " + partition.leader() + " and not by its preferred one, "
+                    name + " is healthy, led by broker " + partition.leader() + " instead of its preferred leader, "
                             + preferred + ".",
-                    "It moves back by itself where auto.leader.rebalance.enable is on.");
+                    "Leadership moves back automatically if auto.leader.rebalance.enable is on.");
         }
-        return Finding.ok(name + " is well: broker " + partition.leader() + " leads, "
+        return Finding.ok(name + " is healthy: broker " + partition.leader() + " leads, "
                 + (have == 1 ? "there is no other replica." : "all " + have + " replicas are in sync."));
     }
 
@@ -138,7 +137,7 @@ public final class Explanation {
         List<Finding> causes = new ArrayList<>();
         if (partition.replicas().stream().noneMatch(picture::serves)) {
             causes.add(Finding.problem(
-                    "none of its replicas is on a broker that serves (" + ids(partition.replicas()) + ")",
+                    "none of its replicas is on an online broker (" + ids(partition.replicas()) + ")",
                     partition.replicas().size() == 1 ? "More replicas would have kept it online." : ""));
         }
         List<Integer> mayLead = partition.isr().isEmpty() ? partition.eligible() : partition.isr();
@@ -159,12 +158,13 @@ public final class Explanation {
                 causes.add(
                         picture.quorumLeader() == -1
                                 ? Finding.problem(
-                                        "broker " + id + " could lead, and the metadata quorum has no leader to say so",
+                                        "broker " + id
+                                                + " could lead, but the metadata quorum has no leader to elect it",
                                         "Start controllers until a majority runs; 'moldau quorum status"
                                                 + " --bootstrap-controller HOST:PORT' shows them.")
                                 : Finding.problem(
-                                        "broker " + id + " has all records and serves, and was not made leader yet",
-                                        "It should take a moment only; the log of the active controller says more."));
+                                        "broker " + id + " is online with all records, but has not been elected yet",
+                                        "This should only take a moment; check the active controller's log."));
             } else {
                 causes.add(Finding.problem(
                                 "broker " + id + " is the one that has every acknowledged record (in-sync replicas: "
@@ -189,7 +189,7 @@ public final class Explanation {
         if (!behind.isEmpty()) {
             causes.add(
                     Finding.note(
-                            "broker " + ids(behind) + " serves, and may lack acknowledged records",
+                            "broker " + ids(behind) + " is online, but may lack acknowledged records",
                             "If the others are lost for good: 'moldau configs set topic " + topic.name()
                                     + " unclean.leader.election.enable=true' elects the longest available log, and loses what that lacks."));
         }
@@ -207,8 +207,9 @@ public final class Explanation {
                     down != null
                             ? down
                             : Finding.warning(
-                                    "broker " + id + " serves and is behind the leader, broker " + partition.leader(),
-                                    "It is catching up after a start, or too slow: look at its disk and network, and at"
+                                    "broker " + id + " is online but lags behind the leader, broker "
+                                            + partition.leader(),
+                                    "It is catching up after a restart, or is too slow: check its disk, its network and"
                                             + " replication throttles ('moldau configs show broker " + id + "')."));
         }
         return causes;
@@ -219,26 +220,26 @@ public final class Explanation {
         Broker broker = picture.broker(id).orElse(null);
         if (broker == null) {
             return Finding.problem(
-                    "broker " + id + " is not there: no broker with this id is registered",
+                    "broker " + id + " is missing: no broker with this id is registered",
                     "Start the node with node.id=" + id + " and its data directory.");
         }
         if (broker.fenced()) {
             return Finding.problem(
-                    "broker " + id + " is registered and does not serve (fenced): it is stopped, cut off, or recovering"
-                            + " its logs",
-                    "Start it, or look at its log; it was last at " + broker.host() + ":" + broker.port() + ".");
+                    "broker " + id
+                            + " is registered but offline (fenced): it is stopped, unreachable, or recovering its logs",
+                    "Start it, or check its log; its last address was " + broker.host() + ":" + broker.port() + ".");
         }
         List<LogDir> failed = picture.failedDirs(id);
         if (!failed.isEmpty() && partition.leader() != id) {
             return Finding.problem(
                     "broker " + id + " cannot use its log directory " + paths(failed) + ": "
                             + failed.getFirst().error(),
-                    "Mend the disk and restart the broker.");
+                    "Repair the disk and restart the broker.");
         }
         if (picture.logDirs().containsKey(id)
                 && picture.logDirs().getOrDefault(id, List.of()).isEmpty()) {
             return Finding.problem(
-                    "broker " + id + " is registered and does not answer from here",
+                    "broker " + id + " is registered but does not respond from here",
                     "Check that its advertised address can be reached, and that the process is not stuck.");
         }
         return null;
@@ -260,13 +261,13 @@ public final class Explanation {
         Topic offsets = picture.topics().get("__consumer_offsets");
         if (offsets == null) {
             return Finding.problem(
-                    "There is no group " + group + ": no group has ever been in this cluster.",
-                    "A group comes to be when its first consumer joins.");
+                    "There is no group " + group + ": this cluster has never had a group.",
+                    "A group is created when its first consumer joins.");
         }
         Partition partition = offsets.partitions()
                 .get(coordinatorPartition(group, offsets.partitions().size()));
         return partition.offline()
-                ? Finding.problem("Group " + group + " has no coordinator, so nobody can join or commit.", "")
+                ? Finding.problem("Group " + group + " has no coordinator, so consumers cannot join or commit.", "")
                         .because(List.of(partition(picture, offsets, partition)))
                 : null;
     }
@@ -276,7 +277,7 @@ public final class Explanation {
         String nearest = ConfigSchema.nearest(id, groups);
         return Finding.problem(
                 "There is no group " + id
-                        + ": nobody has joined under this name or committed, or it was deleted or has expired.",
+                        + ": no consumer has joined or committed under this name, or it was deleted or has expired.",
                 nearest == null ? "There are no groups at all." : "The nearest name is " + nearest + ".");
     }
 
@@ -317,15 +318,16 @@ public final class Explanation {
         Broker broker = picture.broker(id).orElse(null);
         if (broker == null) {
             return List.of(Finding.problem(
-                    "There is no broker " + id + "; registered are "
+                    "There is no broker " + id + "; the registered brokers are "
                             + ids(picture.brokers().stream().map(Broker::id).toList()) + ".",
-                    "Start the node with node.id=" + id + ", or look at its log for what it waits for."));
+                    "Start the node with node.id=" + id + ", or check its log for what it is waiting for."));
         }
         if (broker.fenced()) {
             return List.of(Finding.problem(
-                    "Broker " + id + " is registered and does not serve (fenced): its heartbeats do not reach the"
-                            + " controller, or it recovers its logs.",
-                    "Start it, or look at its log; it was last at " + broker.host() + ":" + broker.port() + "."));
+                    "Broker " + id
+                            + " is registered but offline (fenced): its heartbeats do not reach the controller, or it"
+                            + " is recovering its logs.",
+                    "Start it, or check its log; its last address was " + broker.host() + ":" + broker.port() + "."));
         }
         List<Finding> findings = new ArrayList<>(disks(picture, broker));
         List<String> behind = new ArrayList<>();
@@ -344,17 +346,17 @@ public final class Explanation {
             findings.add(Finding.warning(
                     "Broker " + id + " is not in sync in " + Words.count(behind.size(), "partition") + ": "
                             + some(behind) + ".",
-                    "It is catching up after a start, or too slow; 'moldau explain partition " + behind.getFirst()
+                    "It is catching up after a restart, or is too slow; 'moldau explain partition " + behind.getFirst()
                             + "' says more."));
         }
         if (leads < preferred) {
             findings.add(Finding.note(
                     "Broker " + id + " leads " + leads + " of the " + preferred
                             + " partitions it is the preferred leader" + " of.",
-                    "Leadership comes back by itself where auto.leader.rebalance.enable is on."));
+                    "Leadership moves back automatically if auto.leader.rebalance.enable is on."));
         }
         if (findings.isEmpty()) {
-            findings.add(Finding.ok("Broker " + id + " is well: it leads " + Words.count(leads, "partition") + "."));
+            findings.add(Finding.ok("Broker " + id + " is healthy: it leads " + Words.count(leads, "partition") + "."));
         }
         return findings;
     }
@@ -369,7 +371,7 @@ public final class Explanation {
         }
         if (dirs.isEmpty()) {
             findings.add(Finding.problem(
-                    "Broker " + broker.id() + " does not answer from here, at " + broker.host() + ":" + broker.port()
+                    "Broker " + broker.id() + " does not respond from here, at " + broker.host() + ":" + broker.port()
                             + ".",
                     "Check that its advertised address can be reached, and that the process is not stuck."));
         }
@@ -377,14 +379,15 @@ public final class Explanation {
             String name = "Log directory " + dir.path() + " of broker " + broker.id();
             if (!dir.error().isEmpty()) {
                 findings.add(Finding.problem(
-                        name + " cannot be used: " + dir.error(), "Mend the disk and restart the broker."));
+                        name + " cannot be used: " + dir.error(), "Repair the disk and restart the broker."));
             } else if (dir.full()) {
                 findings.add(full(dir, broker.id()));
             } else if (dir.totalBytes() > 0 && dir.usableBytes() >= 0) {
                 double left = (double) dir.usableBytes() / dir.totalBytes();
                 String text = name + " is on a disk with " + Words.bytes(dir.usableBytes()) + " of "
                         + Words.bytes(dir.totalBytes()) + " left.";
-                String remedy = "Lower retention.ms or retention.bytes of large topics, add disk, or move replicas.";
+                String remedy =
+                        "Lower retention.ms or retention.bytes of large topics, add disk space, or move replicas.";
                 if (left < NO_DISK) {
                     findings.add(Finding.problem(text, remedy));
                 } else if (left < LITTLE_DISK) {

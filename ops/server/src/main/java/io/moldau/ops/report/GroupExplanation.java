@@ -88,6 +88,9 @@ final class GroupExplanation {
         if (!group.readsPartitions()) {
             return Finding.ok(name + " of " + group.kind() + " has no members.");
         }
+        if (now.lag() == 0 && now.positions().stream().anyMatch(position -> position.lag() < 0)) {
+            return Finding.note(name + " has no members, and its lag is unknown in some partitions.", "");
+        }
         if (now.lag() == 0) {
             return Finding.ok(name + " has no members, and nothing is left to read.");
         }

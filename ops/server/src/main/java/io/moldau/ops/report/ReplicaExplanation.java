@@ -24,30 +24,32 @@ public final class ReplicaExplanation {
     /// @param alone whether no other broker has a replica
     public static Finding unusable(TopicPartition partition, int broker, String reason, boolean alone) {
         return Finding.problem(
-                replica(partition, broker) + " cannot be used: whoever asks that broker for its records is refused.",
+                replica(partition, broker) + " cannot be used: that broker rejects requests for its records.",
                 alone
-                        ? "No other broker has a replica: keep the directory as it is, bring back what is missing from"
-                                + " a backup, and restart the broker."
-                        : "If the disk failed, mend it and restart the broker. A log that is damaged is copied from"
-                                + " another replica by itself, as soon as one is in sync.",
+                        ? "No other broker has a replica: keep the directory as it is, restore the missing files"
+                                + " from a backup, and restart the broker."
+                        : "If the disk failed, repair it and restart the broker. A corrupt log is copied from"
+                                + " another replica automatically as soon as one is in sync.",
                 Finding.problem(reason, ""));
     }
 
     public static Finding recovering(TopicPartition partition, int broker) {
         return Finding.note(
-                replica(partition, broker) + " is read and checked after a crash, and used when that is done.",
-                "It takes a moment; the broker's log says how much is left (\"Recovering\").");
+                replica(partition, broker)
+                        + " is being recovered after an unclean shutdown, and comes online afterwards.",
+                "The broker's log shows the progress (\"Recovering\").");
     }
 
     /// @param retryInMs when it tries again
     public static Finding uncleanable(
             TopicPartition partition, int broker, int failures, long retryInMs, String reason) {
         return Finding.warning(
-                replica(partition, broker) + " is not compacted, and grows: it failed " + Words.count(failures, "time")
-                        + " in a row, and is tried again in " + Math.max(0, retryInMs / 1000) + " s.",
-                "If the file stays damaged and another replica is sound: stop this broker, move the partition's"
-                        + " directory out of the log directory and start it; it copies the log from the leader. Keep"
-                        + " the moved directory until the replica is in sync again.",
+                replica(partition, broker) + " is not compacted and keeps growing: compaction failed "
+                        + Words.count(failures, "time") + " in a row, and is retried in "
+                        + Math.max(0, retryInMs / 1000) + " s.",
+                "If the file stays corrupt and another replica is intact: stop this broker, move the"
+                        + " partition's directory out of the log directory, and start the broker; it copies the log"
+                        + " from the leader. Keep the moved directory until the replica is in sync again.",
                 Finding.problem(reason, ""));
     }
 
@@ -59,8 +61,8 @@ public final class ReplicaExplanation {
     /// @param places that are damaged; not empty
     public static Finding damaged(TopicPartition partition, int broker, List<Place> places) {
         boolean hopeless = places.stream().anyMatch(Place::hopeless);
-        String text = replica(partition, broker) + " is damaged in " + Words.count(places.size(), "place")
-                + "; readers are refused what may be wrong.";
+        String text = replica(partition, broker) + " is corrupt in " + Words.count(places.size(), "place")
+                + "; fetches of the affected offsets fail.";
         List<Finding> causes = places.stream()
                 .limit(MOST_PLACES)
                 .map(place -> Finding.problem(
@@ -73,14 +75,14 @@ public final class ReplicaExplanation {
         return hopeless
                 ? Finding.problem(
                                 text,
-                                "No other replica in sync has these records. Look after the disk and its cables, and"
-                                        + " bring the file back from a backup, with the broker stopped; or give the"
-                                        + " records up by DeleteRecords, which takes all before them too.")
+                                "No other in-sync replica has these records. Check the disk and its cables, then stop the"
+                                        + " broker and restore the file from a backup; or give the records up with 'moldau topics"
+                                        + " delete-records', which also deletes all earlier ones.")
                         .because(causes)
                 : Finding.warning(
                                 text,
-                                "It is mended with another replica's records by itself. Look after the disk: what it"
-                                        + " did once it does again.")
+                                "It is repaired automatically from another replica. Check the disk: corruption tends to"
+                                        + " recur.")
                         .because(causes);
     }
 
@@ -89,10 +91,11 @@ public final class ReplicaExplanation {
     public static Finding heldRetention(TopicPartition partition, int broker, String file, long newestMs, long nowMs) {
         return Finding.warning(
                 replica(partition, broker) + " keeps records longer than retention.ms: a producer's clock was ahead.",
-                "They go when retention.ms after that time is over. Sooner: delete them with kafka-delete-records, or"
-                        + " set message.timestamp.after.max.ms of topic " + partition.topic() + " below the "
+                "They are deleted retention.ms after that timestamp. To free them sooner, use 'moldau"
+                        + " topics delete-records', or set message.timestamp.after.max.ms of topic " + partition.topic()
+                        + " below the "
                         + Math.max(1, (newestMs - nowMs) / 1000)
-                        + " s it is ahead; then the age of the file counts, and such records are refused.",
+                        + " s it is ahead; then the file's age counts, and such records are rejected.",
                 Finding.problem("'" + file + "' has a record of " + Words.instant(newestMs), ""));
     }
 
@@ -122,12 +125,12 @@ public final class ReplicaExplanation {
     public static Finding moving(TopicPartition partition, int broker, Move move) {
         String text = replica(partition, broker) + " moves from " + move.from() + " to " + move.to() + ": "
                 + Words.bytes(Math.min(move.copied(), move.total())) + " of " + Words.bytes(move.total())
-                + " are copied. It serves meanwhile.";
+                + " are copied. It stays online meanwhile.";
         Long limit = move.limit();
         if (limit != null) {
             boolean stuck = move.left().compareTo(LONG_MOVE) > 0;
             Finding cause = Finding.problem(
-                    "replica.alter.log.dirs.io.max.bytes.per.second=" + limit + " holds moves back"
+                    "replica.alter.log.dirs.io.max.bytes.per.second=" + limit + " throttles moves"
                             + (stuck ? ": the rest takes " + left(move.left()) : ""),
                     "'moldau configs set broker " + broker
                             + " replica.alter.log.dirs.io.max.bytes.per.second=N' raises it.");
@@ -138,8 +141,8 @@ public final class ReplicaExplanation {
         return move.awaitsController()
                 ? Finding.note(text, "")
                         .because(List.of(Finding.problem(
-                                "the controller has to take note before the copy takes the log's place",
-                                "If it stays so, the quorum has no leader: 'moldau quorum status'.")))
+                                "the controller must acknowledge the move before the copy replaces the log",
+                                "If this persists, the quorum has no leader: 'moldau quorum status'.")))
                 : Finding.note(text, "");
     }
 

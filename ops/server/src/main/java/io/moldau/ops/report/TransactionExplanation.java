@@ -85,8 +85,8 @@ public final class TransactionExplanation {
                 yield openMs > transaction.timeoutMs() + GRACE_MS
                         ? Finding.problem(
                                 who + " is open" + since + by
-                                        + ", longer than its time-out: the coordinator should have ended it.",
-                                "Look at the log of broker " + transaction.coordinator() + "; a new producer with"
+                                        + ", longer than its timeout: the coordinator should have aborted it.",
+                                "Check the log of broker " + transaction.coordinator() + "; a new producer with"
                                         + " transactional.id=" + transaction.id() + " ends it as well.")
                         : openMs > transaction.timeoutMs() / 2
                                 ? Finding.warning(who + " is open" + since + by + ".", left)
@@ -95,7 +95,7 @@ public final class TransactionExplanation {
             case "PrepareCommit", "PrepareAbort", "PrepareEpochFence" -> {
                 String how = transaction.state().equals("PrepareCommit") ? "committed" : "aborted";
                 String text = who + " is being " + how + since + by
-                        + ": its end is decided, and not every partition has its marker.";
+                        + ": its outcome is decided, but not every partition has its marker yet.";
                 String remedy = "It waits for the leaders of these partitions: 'moldau explain partition "
                         + "TOPIC-N', and the log of broker " + transaction.coordinator() + ".";
                 yield openMs > transaction.timeoutMs() + GRACE_MS
@@ -107,7 +107,7 @@ public final class TransactionExplanation {
             case "CompleteAbort" ->
                 Finding.ok(who + " has no transaction open" + by + "; the last one was" + " aborted.");
             case "Empty" -> Finding.ok(who + " has no transaction open" + by + ".");
-            case "Dead" -> Finding.note(who + " has expired, and is being forgotten" + by + ".", "");
+            case "Dead" -> Finding.note(who + " has expired and is being removed" + by + ".", "");
             default -> Finding.note(who + " is in state " + transaction.state() + since + by + ".", "");
         };
         return List.of(finding.because(because));
@@ -119,18 +119,18 @@ public final class TransactionExplanation {
             Held at = held.get(partition);
             if (at == null) {
                 findings.add(Finding.problem(
-                        partition + " does not answer", "'moldau explain partition " + partition + "' says why."));
+                        partition + " does not respond", "'moldau explain partition " + partition + "' says why."));
                 return;
             }
             OpenProducer first = at.first();
             boolean own = first == null || first.producerId() == transaction.producerId();
             long waiting = at.end() - at.stable();
             findings.add(Finding.note(
-                    partition + ": readers of committed records stop at " + at.stable() + ", "
+                    partition + ": read_committed consumers stop at " + at.stable() + ", "
                             + Words.count(waiting, "record") + " before the end, " + at.end()
                             + (own || waiting == 0
                                     ? ""
-                                    : "; what holds them there is producer "
+                                    : "; they are blocked by producer "
                                             + Objects.requireNonNull(first).producerId() + ", not this one"),
                     own || waiting == 0
                             ? ""
@@ -146,16 +146,16 @@ public final class TransactionExplanation {
             TopicPartition partition, @Nullable Held held, Map<Long, Transaction> known, long nowMs) {
         if (held == null) {
             return List.of(Finding.problem(
-                    partition + " does not answer, so nobody can say what is open in it.",
+                    partition + " does not respond, so its open transactions are unknown.",
                     "'moldau explain partition " + partition + "' says why."));
         }
         OpenProducer first = held.first();
         if (first == null) {
             return List.of(Finding.ok("No transaction is open in " + partition
-                    + ": readers of committed records see all up to the end, " + held.end() + "."));
+                    + ": read_committed consumers can read up to the end, " + held.end() + "."));
         }
         long start = first.start().orElse(-1);
-        String text = "Readers of committed records stop at " + held.stable() + " in " + partition + ", "
+        String text = "Consumers with read_committed stop at " + held.stable() + " in " + partition + ", "
                 + Words.count(held.end() - held.stable(), "record") + " before the end: producer "
                 + first.producerId() + " has a transaction open there since offset " + start + ".";
         Transaction transaction = known.get(first.producerId());
@@ -163,10 +163,10 @@ public final class TransactionExplanation {
             return List.of(Finding.warning(text, "").because(of(transaction, Map.of(partition, held), nowMs)));
         }
         return List.of(Finding.problem(
-                text + " No coordinator knows of it: it hangs, and nothing will end it by itself.",
-                "End it: 'kafka-transactions.sh --bootstrap-server HOST:PORT abort --topic " + partition.topic()
-                        + " --partition " + partition.partition() + " --start-offset " + start + "'; its last record is"
-                        + " of " + Words.instant(first.lastTimestampMs()) + "."));
+                text + " No coordinator knows of it: it is a hanging transaction, and will not end by itself.",
+                "Abort it: 'kafka-transactions.sh --bootstrap-server HOST:PORT abort --topic " + partition.topic()
+                        + " --partition " + partition.partition() + " --start-offset " + start
+                        + "'; its last record is from " + Words.instant(first.lastTimestampMs()) + "."));
     }
 
     /// By producer id.

@@ -65,22 +65,22 @@ public final class AdvertisedCheck {
             case Outcome.Unknown(String reason) ->
                 new Problem(
                         advertised,
-                        where + ", a name this machine does not know (" + reason
-                                + "): every client fails that does not know it either.",
-                        settings + ", or make the name known (DNS, /etc/hosts).");
+                        where + ", a name that this machine cannot resolve (" + reason
+                                + "): clients that cannot resolve it either will fail.",
+                        settings + ", or make the name resolvable (DNS, /etc/hosts).");
             case Outcome.Unreached(String reason) ->
                 new Problem(
                         advertised,
-                        where + ", where this machine gets no answer (" + reason
-                                + "): clients find the node by its bootstrap address and then fail, unless they come"
-                                + " by a way that this machine does not have, such as a forwarded port.",
+                        where + ", where this machine gets no response (" + reason
+                                + "): clients reach the bootstrap address and then fail, unless they have a route that this"
+                                + " machine lacks, such as a forwarded port.",
                         settings + ", and check port and firewall.");
             case Outcome.Foreign(String reason) ->
                 new Problem(
                         advertised,
-                        where + ", where somebody answers who does not speak Kafka (" + reason
+                        where + ", where something responds that does not speak the Kafka protocol (" + reason
                                 + "): every client fails.",
-                        settings + ", or end what listens there.");
+                        settings + ", or stop what listens there.");
             case Outcome.NoScramUser(String mechanism, String user) ->
                 new Problem(
                         advertised,
@@ -91,31 +91,31 @@ public final class AdvertisedCheck {
             case Outcome.Untrusted(String reason) ->
                 new Problem(
                         advertised,
-                        where + ", where the certificate does not fit (" + reason
-                                + "): clients that check whom they reach refuse it.",
+                        where + ", where the certificate does not match (" + reason
+                                + "): clients that verify host names reject it.",
                         "Get a certificate that names " + advertised.host()
                                 + " (subjectAltName), or advertise a name that it has.");
             case Outcome.Answered(String other, boolean _, boolean _)
             when !Uuid.isSame(other, clusterId) ->
                 new Problem(
                         advertised,
-                        where + ", where a node of another cluster answers (" + other + ", this one is " + clusterId
+                        where + ", where a node of another cluster responds (" + other + ", this one is " + clusterId
                                 + "): clients would read and write there.",
                         settings + "; two nodes on one machine need two ports.");
             case Outcome.Answered(String _, boolean thisNode, boolean _)
             when !thisNode ->
                 new Problem(
                         advertised,
-                        where + ", where another broker of this cluster answers, not node " + nodeId
-                                + ": what clients ask this node for is refused there.",
+                        where + ", where another broker of this cluster responds, not node " + nodeId
+                                + ": requests meant for this node are rejected there.",
                         settings + "; each broker needs an address of its own.");
             case Outcome.Answered(String _, boolean _, boolean loopback)
             when loopback && listensEverywhere(listens) ->
                 new Problem(
                         advertised,
-                        where + ", an address of this machine alone, while it listens on every interface: clients on"
-                                + " other machines find the node and then connect to themselves.",
-                        settings + ", or listen on localhost if that is meant.");
+                        where + ", a loopback address, while it listens on every interface: clients on other machines"
+                                + " reach the node and then connect to themselves.",
+                        settings + ", or listen on localhost if that is intended.");
             case Outcome.Answered _, Outcome.Taken _ -> null;
         };
     }

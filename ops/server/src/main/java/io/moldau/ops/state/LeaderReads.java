@@ -119,7 +119,7 @@ public final class LeaderReads {
                     Errors.MESSAGE_TOO_LARGE,
                     "the batch at offset " + offset + " of " + partition + " has " + bytes
                             + " bytes, and this node shows batches of up to " + most
-                            + ". Read it with a consumer, or start behind it");
+                            + ". Read it with a consumer, or start after it");
         }
     }
 

@@ -73,7 +73,7 @@ public final class SafeToStop {
 
     private static @Nullable String againstQuorum(int nodeId, boolean voter, @Nullable Quorum quorum) {
         if (quorum == null) {
-            return voter ? "the state of the metadata quorum is not known: its leader does not answer" : null;
+            return voter ? "the state of the metadata quorum is unknown: its leader does not respond" : null;
         }
         if (!quorum.voters().contains(nodeId)) {
             return null;

@@ -89,7 +89,7 @@ public final class SelfDial {
                     .join();
             return shown == Reachability.ACCEPTS
                     ? new Outcome.Taken()
-                    : new Outcome.Unreached(shown == Reachability.REFUSED ? "refused" : "no answer");
+                    : new Outcome.Unreached(shown == Reachability.REFUSED ? "refused" : "no response");
         }
         boolean loopback = addresses.stream().allMatch(InetAddress::isLoopbackAddress);
         try (PeerClient client =

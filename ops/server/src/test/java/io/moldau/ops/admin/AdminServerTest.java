@@ -388,7 +388,7 @@ class AdminServerTest {
             String records = "/api/v1/topics/words/partitions/0/records";
             refused(client, node, records + "?offset=-1", 400, "offset must be a number from 0");
             refused(client, node, records + "?offset=1&time=2", 400, "one of offset, time and newest");
-            refused(client, node, records + "?ofset=1", 400, "no ofset");
+            refused(client, node, records + "?ofset=1", 400, "unknown parameter ofset");
             refused(client, node, records + "?limit=501", 400, "from 1 to 500");
             refused(client, node, records + "?keyHex=zz", 400, "the key");
             refused(client, node, records + "?key=a&key=b", 400, "twice");

@@ -41,7 +41,7 @@ class RoutesTest {
         assertThat(asked.number("empty", 3, 1, 10)).isEqualTo(3);
         assertThatThrownBy(() -> asked.number("limit", 1, 1, 6)).hasMessageContaining("from 1 to 6");
         assertThatThrownBy(() -> asked.number("key", 1, 1, 6)).hasMessageContaining("is 'a&b c'");
-        assertThatThrownBy(() -> asked.only("key", "limit")).hasMessageContaining("no empty");
+        assertThatThrownBy(() -> asked.only("key", "limit")).hasMessageContaining("unknown parameter empty");
         assertThatThrownBy(() -> routes.find("/topics", "a=1&a=2", Rights.ALL)).hasMessageContaining("a twice");
         assertThatThrownBy(() -> routes.find("/topics/%zz", null, Rights.ALL)).hasMessageContaining("'%zz'");
     }

@@ -30,29 +30,30 @@ class AdvertisedCheckTest {
     @Test
     void whatFailsIsNamedWithListenerAddressReasonAndRemedy() {
         assertThat(text("", new Outcome.Unknown("no such host")))
-                .contains("Listener OUT is advertised as kafka.example:9092", "a name this machine does not know")
+                .contains("Listener OUT is advertised as kafka.example:9092", "a name that this machine cannot resolve")
                 .contains("no such host", "Set advertised.listeners to OUT://HOST:PORT", "/etc/hosts");
         assertThat(text("", new Outcome.Unreached("Connection refused")))
-                .contains("gets no answer (Connection refused)", "firewall", "forwarded port");
-        assertThat(text("", new Outcome.Foreign("garbage"))).contains("does not speak Kafka (garbage)", "every client");
+                .contains("gets no response (Connection refused)", "firewall", "forwarded port");
+        assertThat(text("", new Outcome.Foreign("garbage")))
+                .contains("does not speak the Kafka protocol (garbage)", "every client");
         assertThat(text("", new Outcome.Untrusted("no such name")))
-                .contains("the certificate does not fit (no such name)", "names kafka.example");
+                .contains("the certificate does not match (no such name)", "names kafka.example");
     }
 
     @Test
     void somebodyElseIsNamed() {
         assertThat(text("", new Outcome.Answered("other", false, false)))
-                .contains("a node of another cluster answers (other, this one is mine)");
+                .contains("a node of another cluster responds (other, this one is mine)");
         assertThat(text("", new Outcome.Answered("other", true, false))).contains("another cluster");
         assertThat(text("", new Outcome.Answered("mine", false, false)))
-                .contains("another broker of this cluster answers, not node 1");
+                .contains("another broker of this cluster responds, not node 1");
     }
 
     @Test
     void loopbackIsNoAddressForANodeThatListensEverywhere() {
         for (String host : new String[] {"", "0.0.0.0", "::"}) {
             assertThat(text(host, new Outcome.Answered("mine", true, true)))
-                    .contains("an address of this machine alone", "connect to themselves", "listen on localhost");
+                    .contains("a loopback address", "connect to themselves", "listen on localhost");
         }
     }
 

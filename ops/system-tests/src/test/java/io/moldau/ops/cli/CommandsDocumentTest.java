@@ -75,17 +75,19 @@ class CommandsDocumentTest {
         var text = new StringBuilder("""
                 # The command line
 
-                Generated from the commands in `io.moldau.ops.cli`; do not edit. `moldau start` and `moldau version` are not
-                among them: the launcher's own help has them.
+                Generated from the commands in `io.moldau.ops.cli`; do not edit. `moldau help` describes `moldau start` and
+                `moldau version`.
 
-                Every command prints its result to standard output and nothing else there, and with `--json` as JSON for
-                scripts; what went wrong, in two lines (what and why, and what to do about it), and progress go to standard
-                error. Exit status: 0 done, 1 it failed or something is wrong, 2 the command line is wrong (and for
-                `check-config`, the settings). `source <(moldau completion)` makes bash and zsh complete commands and
-                options.
+                A command prints only its result to standard output, with `--json` as JSON. Progress and errors go to standard
+                error; an error has two lines, its cause and its remedy. The exit status is 0 for success, 1 for a failure or a
+                problem that was found, and 2 for an invalid command line (for `check-config`, also invalid settings).
+                `source <(moldau completion)` enables completion in bash and zsh.
 
-                Those that ask a cluster take `--bootstrap-server` (default `localhost:9092`) or `--bootstrap-controller`,
-                `--command-config FILE` for what TLS and SASL need, and `--timeout SECONDS`.
+                Commands that connect to a cluster take `--bootstrap-server` (default `localhost:9092`) or
+                `--bootstrap-controller`, `--timeout SECONDS`, and `--command-config FILE` with the TLS and SASL properties of
+                Kafka's Java client, in UTF-8 or ISO 8859-1. A [profile](#moldau-profile-set) stores address and properties.
+                A failed authentication or TLS handshake, and a `security.protocol` that does not match the listener, are reported
+                without waiting for the timeout. In JSON, an unknown offset, size or lag is -1.
 
                 | command | what it does |
                 |---|---|

@@ -73,9 +73,9 @@ class CommandsIT {
         assertThat(asked("groups list")).contains("readers");
         assertThat(asked("groups describe readers")).contains("lag 0");
         assertThat(asked("groups reset-offsets readers --all-topics --to-earliest"))
-                .contains("Nothing is changed");
+                .contains("Nothing was changed");
         assertThat(asked("groups reset-offsets readers --all-topics --to-earliest --execute"))
-                .contains("are moved");
+                .contains("were reset");
         assertThat(asked("groups describe readers --json")).contains("\"lag\": 3");
         assertThat(asked("explain group readers")).contains("has no members, and 3 records to read");
         assertThat(asked("groups delete readers")).contains("Deleted: readers");
@@ -89,13 +89,13 @@ class CommandsIT {
         assertThat(asked("explain partition orders-2")).startsWith("ok: ");
         assertThat(asked("configs set topic orders retention.ms=1000")).contains("retention.ms");
         assertThat(asked("configs show topic orders retention.ms")).contains("1000", "dynamic topic config");
-        assertThat(asked("configs unset topic orders retention.ms")).contains("Taken away");
+        assertThat(asked("configs unset topic orders retention.ms")).contains("Removed from");
         assertThat(asked("topics delete orders")).contains("Deleted: orders");
     }
 
     @Test
     void theNodeAndItsFiles() throws Exception {
-        assertThat(asked("brokers")).contains("serves", node.bootstrap());
+        assertThat(asked("brokers")).contains("online", node.bootstrap());
         assertThat(asked("explain broker 1")).startsWith("ok: ");
         assertThat(asked("configs show broker 1 --all")).contains("num.partitions");
         assertThat(asked("quorum status")).contains("leader 1");

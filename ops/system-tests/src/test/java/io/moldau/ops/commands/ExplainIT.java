@@ -34,30 +34,29 @@ class ExplainIT {
             assertThat(replicas.find()).isTrue();
             int leader = Integer.parseInt(replicas.group(1));
             int follower = Integer.parseInt(replicas.group(2));
-            awaitExplanation(cluster, "ok: orders-0 is well");
+            awaitExplanation(cluster, "ok: orders-0 is healthy");
 
             cluster.node(follower).kill();
-            awaitExplanation(cluster, "orders-0 takes no writes with acks=all: 1 of 2");
-            assertThat(explain(cluster))
-                    .contains("because broker " + follower + " is registered and does not serve (fenced)");
+            awaitExplanation(cluster, "orders-0 rejects writes with acks=all: 1 of 2");
+            assertThat(explain(cluster)).contains("because broker " + follower + " is registered but offline (fenced)");
             Launch refused = ask(cluster, "produce orders --timeout 3", "lost\n");
             assertThat(refused.status()).isEqualTo(1);
             assertThat(refused.error()).contains("1 of 1 records were not acknowledged", "topic orders");
             Launch doctor = ask(cluster, "doctor");
             assertThat(doctor.status()).isEqualTo(1);
-            assertThat(doctor.out()).contains("Broker " + follower + " is registered and does not serve");
+            assertThat(doctor.out()).contains("Broker " + follower + " is registered but offline");
 
             cluster.node(leader).kill();
             awaitExplanation(cluster, "orders-0 is offline");
             assertThat(explain(cluster))
-                    .contains("none of its replicas is on a broker that serves")
-                    .contains("broker " + leader + " is registered and does not serve (fenced)");
+                    .contains("none of its replicas is on an online broker")
+                    .contains("broker " + leader + " is registered but offline (fenced)");
 
             // Both are eligible, so the first one back leads.
             cluster.node(leader).start();
-            awaitExplanation(cluster, "orders-0 takes no writes with acks=all: 1 of 2");
+            awaitExplanation(cluster, "orders-0 rejects writes with acks=all: 1 of 2");
             cluster.node(follower).start();
-            awaitExplanation(cluster, "ok: orders-0 is well");
+            awaitExplanation(cluster, "ok: orders-0 is healthy");
         }
     }
 

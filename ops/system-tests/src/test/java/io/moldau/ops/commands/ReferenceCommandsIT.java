@@ -74,14 +74,14 @@ class ReferenceCommandsIT {
     @Test
     void rightsComeAndGo() {
         assertThat(asked("acls add User:alice --allow read,describe --topic orders --group billing"))
-                .contains("Added: 4 rights");
+                .contains("Added: 4 ACLs");
         asked("acls add User:eve --deny all --topic secret- --prefixed --host 10.0.0.1");
         assertThat(asked("acls list"))
                 .contains("User:alice", "read", "orders", "billing")
                 .contains("User:eve", "must not", "secret-...", "10.0.0.1");
         assertThat(asked("acls list --topic orders --json")).contains("\"resourceName\": \"orders\"");
-        assertThat(asked("acls remove User:alice --topic orders --dry-run")).contains("Would be removed: 2 rights");
-        assertThat(asked("acls remove User:alice --topic orders")).contains("Removed: 2 rights");
+        assertThat(asked("acls remove User:alice --topic orders --dry-run")).contains("Would be removed: 2 ACLs");
+        assertThat(asked("acls remove User:alice --topic orders")).contains("Removed: 2 ACLs");
         assertThat(asked("acls list --principal User:alice"))
                 .contains("billing")
                 .doesNotContain("orders");
@@ -118,9 +118,9 @@ class ReferenceCommandsIT {
             assertThat(asked("explain transaction")).contains("pay", "Ongoing");
             assertThat(asked("explain transaction pay"))
                     .contains("Transaction pay is open since", "coordinated by broker 1")
-                    .contains("because paid-0: readers of committed records stop at 0, 3 records before the end, 3");
+                    .contains("because paid-0: read_committed consumers stop at 0, 3 records before the end, 3");
             assertThat(asked("explain transaction --partition paid-0"))
-                    .contains("Readers of committed records stop at 0 in paid-0", "open there since offset 0")
+                    .contains("Consumers with read_committed stop at 0 in paid-0", "open there since offset 0")
                     .contains("because Transaction pay is open");
 
             producer.commitTransaction();

@@ -124,7 +124,7 @@ final class ClusterFaults {
                 "advertised-to-another-broker",
                 "`advertised.listeners` with the address of another broker of the cluster",
                 "a warning of `start` in its log",
-                List.of("another broker of this cluster answers, not node 5", "an address of its own"),
+                List.of("another broker of this cluster responds, not node 5", "an address of its own"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     Map<String, String> settings =
@@ -142,7 +142,7 @@ final class ClusterFaults {
                 "log-directory-failed",
                 "one of the disks of a broker fails",
                 "`explain broker`, `doctor`",
-                List.of("Log directory", "of broker 3 cannot be used", "Mend the disk"),
+                List.of("Log directory", "of broker 3 cannot be used", "Repair the disk"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var wire = new Wire(cluster.bootstrap());
@@ -163,7 +163,7 @@ final class ClusterFaults {
                 "Produce to a partition that is on it",
                 "KAFKA_STORAGE_ERROR",
                 "`explain error KAFKA_STORAGE_ERROR`, `explain partition`",
-                List.of("explain broker ID", "mend the disk and restart", "cannot use its log directory"),
+                List.of("explain broker ID", "repair the disk and restart", "cannot use its log directory"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var third = new Wire(Stages.bootstrap(cluster.node(3)))) {
@@ -213,9 +213,9 @@ final class ClusterFaults {
                 List.of(
                         "is full",
                         "lower the retention",
-                        "filled-0 takes no records of clients",
-                        "It is read",
-                        "takes records again by itself when there is space"),
+                        "filled-0 rejects produce requests",
+                        "Reads",
+                        "one accepts writes again once there is disk space"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     cluster.disks().leave(10_000_000);
@@ -234,7 +234,7 @@ final class ClusterFaults {
                 "`explain broker`, `doctor`, `/ready`",
                 List.of(
                         "of broker 3 is full",
-                        "take no records of clients",
+                        "reject produce requests",
                         "\"ready\":true",
                         "\"limits\":[\"Log directory",
                         "The disk under"),
@@ -265,7 +265,7 @@ final class ClusterFaults {
                 "broker-gone",
                 "a broker is stopped",
                 "`explain broker`, `doctor`",
-                List.of("Broker 3 is registered and does not serve (fenced)", "Start it", "127.0.0.1:"),
+                List.of("Broker 3 is registered but offline (fenced)", "Start it", "127.0.0.1:"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var wire = new Wire(cluster.bootstrap())) {
@@ -287,16 +287,16 @@ final class ClusterFaults {
                 "under-replicated",
                 "a partition has fewer in-sync replicas than replicas",
                 "`explain partition`, `doctor`",
-                List.of("wide-0 is under-replicated: 2 of 3", "It serves", "because broker 3"),
+                List.of("wide-0 is under-replicated: 2 of 3", "It is online", "because broker 3"),
                 stages -> Told.text(stages.cluster().until("under-replicated", "explain", "partition", "wide-0")));
         fault(
                 "under-min-isr",
                 "a partition has fewer in-sync replicas than `min.insync.replicas`",
                 "NOT_ENOUGH_REPLICAS",
                 "`explain partition`, `doctor`",
-                List.of("pair-0 takes no writes with acks=all: 1 of 2", "because broker 3", "Start it"),
+                List.of("pair-0 rejects writes with acks=all: 1 of 2", "because broker 3", "Start it"),
                 stages -> {
-                    String said = stages.cluster().until("takes no writes", "explain", "partition", "pair-0");
+                    String said = stages.cluster().until("rejects writes", "explain", "partition", "pair-0");
                     try (var wire = new Wire(stages.cluster().bootstrap())) {
                         return new Told(
                                 wire.produce("pair", 0, Wire.batch(0, "x")).code(), said);
@@ -345,16 +345,16 @@ final class ClusterFaults {
                 "group-of-an-offline-partition",
                 "a group reads a partition without leader",
                 "`explain group`",
-                List.of("Nobody can read single-0", "because single-0 is offline", "because broker 3"),
+                List.of("single-0 cannot be read", "because single-0 is offline", "because broker 3"),
                 stages -> Told.text(stages.cluster().moldau("explain", "group", "readers")));
         fault(
                 "doctor-finds-them-all",
                 "all of these at once",
                 "`doctor`",
                 List.of(
-                        "Broker 3 is registered and does not serve",
+                        "Broker 3 is registered but offline",
                         "single-0 is offline",
-                        "pair-0 takes no writes",
+                        "pair-0 rejects writes",
                         "wide-0 is under-replicated",
                         "exit status 1"),
                 stages -> Told.text(stages.cluster().moldau("doctor")));
@@ -363,7 +363,7 @@ final class ClusterFaults {
                 "Produce to a broker that does not lead the partition",
                 "NOT_LEADER_OR_FOLLOWER",
                 "`explain error NOT_LEADER_OR_FOLLOWER`",
-                List.of("goes to the leader by itself", "moldau doctor"),
+                List.of("retries automatically", "moldau doctor"),
                 stages -> {
                     try (var wire = new Wire(Stages.bootstrap(stages.cluster().node(2)))) {
                         Told told = wire.produce("wide", 0, Wire.batch(0, "x"));
@@ -375,7 +375,7 @@ final class ClusterFaults {
                 "OffsetCommit to a broker that does not coordinate the group",
                 "NOT_COORDINATOR",
                 "`explain error NOT_COORDINATOR`",
-                List.of("looks for the new coordinator by itself", "groups describe"),
+                List.of("finds the new coordinator automatically", "groups describe"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
                     try (var coordinator = cluster.coordinator("readers");
@@ -392,7 +392,7 @@ final class ClusterFaults {
                 "the only voter of the metadata quorum is stopped",
                 "`doctor`",
                 List.of(
-                        "The metadata quorum does not answer",
+                        "The metadata quorum does not respond",
                         "topics, settings and leaders cannot change",
                         "Start controllers until a majority runs",
                         "quorum status"),

@@ -46,19 +46,19 @@ class FaultsDocumentTest {
         var text = new StringBuilder("""
                 # Faults
 
-                Generated from `io.moldau.ops.faults`; do not edit. `FaultsIT` stages each of them against real nodes, and
-                checks the code and what is said. Codes are Kafka's: `ReferenceFaultsIT` sends those of the chapter *Requests* to
-                Apache Kafka as well, and both answer alike; the other chapters are not compared with it.
+                Generated from `io.moldau.ops.faults`; do not edit. `FaultsIT` stages each fault against real nodes, and checks
+                the error code and the message. `ReferenceFaultsIT` also sends the faults of the chapter *Requests* to Apache
+                Kafka, which returns the same codes; the other chapters are not compared with it.
 
-                *Said* are pieces of the text, separated by " · ": what is concerned, why, and what to do about it. A code
-                that a client reports is explained by `moldau explain error CODE`; a node that closes a connection counts
-                it, and `moldau doctor --node URL` tells of it.
+                *Message* lists fragments of the text, separated by " · ": subject, cause and remedy. `moldau explain error CODE`
+                explains a code that a client reports. A node counts the connections that it closes, and
+                `moldau doctor --node URL` reports them.
 
                 """);
         text.append("There are ").append(Faults.all().count()).append(" of them.\n");
         for (Faults.Chapter chapter : Faults.CHAPTERS) {
             text.append("\n## ").append(chapter.title()).append("\n\n");
-            text.append("| fault | staged by | error code | who says it | said |\n|---|---|---|---|---|\n");
+            text.append("| fault | staged by | error code | reported by | message |\n|---|---|---|---|---|\n");
             for (Fault fault : chapter.faults()) {
                 text.append("| ")
                         .append(String.join(

@@ -48,8 +48,8 @@ final class LogFaults {
                 "log-uncleanable",
                 "a byte changes in a closed segment of a compacted topic",
                 List.of(
-                        "The replica of keys-0 on broker 1 is not compacted, and grows",
-                        "it failed",
+                        "The replica of keys-0 on broker 1 is not compacted and keeps growing",
+                        "compaction failed",
                         ".log' is corrupt",
                         "it copies the log from the leader"),
                 stages -> {
@@ -73,17 +73,17 @@ final class LogFaults {
                 "log-damaged",
                 "a byte changes in a closed segment; the scrub finds it before a reader does",
                 List.of(
-                        "The replica of words-0 on broker 1 is damaged in 1 place",
+                        "The replica of words-0 on broker 1 is corrupt in 1 place",
                         "00000000000000000000.log",
                         "with the records from offset 0 to 0",
-                        "No other replica in sync has these records",
+                        "No other in-sync replica has these records",
                         "from a backup"),
                 stages -> {
                     try (var one = new TwoDisks(stages, "moldau.scrub.interval.ms", "1000")) {
                         one.wire.createTopic("words", 1, "segment.ms", "1");
                         one.segments("words", Wire.LONG_AGO_MS);
                         change(one.firstSegment("words"));
-                        return Told.text(one.until("No other replica", "words-0"));
+                        return Told.text(one.until("No other in-sync replica", "words-0"));
                     }
                 });
         ALL.add(new Fault(
@@ -94,7 +94,7 @@ final class LogFaults {
                 List.of(
                         "The replica of torn-0 on broker 1 cannot be used",
                         "No other broker has a replica",
-                        "torn-0/00000000000000000002.log' goes on",
+                        "torn-0/00000000000000000002.log' continues",
                         "from a backup"),
                 stages -> {
                     try (var one = new TwoDisks(stages)) {
@@ -116,7 +116,7 @@ final class LogFaults {
                         "The replica of lost-0 on broker 1 cannot be used",
                         "log directory '",
                         "' failed",
-                        "Mend the disk"),
+                        "Repair the disk"),
                 stages -> {
                     try (var one = new TwoDisks(stages)) {
                         one.wire.createTopic("lost", 1);
@@ -132,8 +132,8 @@ final class LogFaults {
                 List.of(
                         "The replica of slow-0 on broker 1 moves from",
                         "of 3.",
-                        "are copied. It serves meanwhile",
-                        "replica.alter.log.dirs.io.max.bytes.per.second=10 holds moves back: the rest takes",
+                        "are copied. It stays online meanwhile",
+                        "replica.alter.log.dirs.io.max.bytes.per.second=10 throttles moves: the rest takes",
                         "moldau configs set broker 1"),
                 stages -> {
                     try (var one = new TwoDisks(stages)) {
@@ -150,7 +150,7 @@ final class LogFaults {
                                             .build()));
                         }
                         one.move("slow");
-                        return Told.text(one.until("holds moves back", "slow-0"));
+                        return Told.text(one.until("throttles moves", "slow-0"));
                     }
                 });
         fault(
@@ -160,7 +160,7 @@ final class LogFaults {
                         "The replica of ahead-0 on broker 1 keeps records longer than retention.ms",
                         "a producer's clock was ahead",
                         "00000000000000000000.log' has a record of 20",
-                        "kafka-delete-records",
+                        "topics delete-records",
                         "message.timestamp.after.max.ms of topic ahead"),
                 stages -> {
                     try (var one = new TwoDisks(stages, "log.retention.check.interval.ms", "100")) {

@@ -64,7 +64,7 @@ final class NodeFaults {
                 "`min.insync.replicas` is above the number of replicas; writes are taken, as in Kafka",
                 "`explain partition`",
                 List.of(
-                        "narrow-0 is well",
+                        "narrow-0 is healthy",
                         "1 replica",
                         "min.insync.replicas=2 counts as 1",
                         "topics alter narrow -r 2"),
@@ -75,7 +75,7 @@ final class NodeFaults {
                 "broker-that-is-not-there",
                 "a broker's id is wrong",
                 "`explain broker`",
-                List.of("no broker 7", "registered are 1", "node.id=7"),
+                List.of("no broker 7", "registered brokers are 1", "node.id=7"),
                 "explain",
                 "broker",
                 "7");
@@ -93,7 +93,7 @@ final class NodeFaults {
                 "more-replicas-than-brokers",
                 "`topics alter -r` above the number of brokers",
                 "`topics alter`",
-                List.of("replication factor of 3", "1 brokers serve", "start more brokers"),
+                List.of("replication factor of 3", "1 brokers are online", "start more brokers"),
                 "topics",
                 "alter",
                 "plain",
@@ -136,7 +136,7 @@ final class NodeFaults {
                 "records went that a group had not read",
                 Fault.NONE,
                 "`explain group`",
-                List.of("late-0", "before the first record that is left, 2", "2 records it had not read"),
+                List.of("late-0", "below the log start offset, 2", "2 records were deleted"),
                 stages -> {
                     topicWithRecords(stages, "late", 3);
                     commit(stages.node().wire(), "slow", "late", 0);
@@ -188,7 +188,7 @@ final class NodeFaults {
                 "a group has more members than partitions",
                 Fault.NONE,
                 "`explain group`",
-                List.of("1 member of 2 have no partition", "more partitions or fewer consumers"),
+                List.of("1 of 2 members has no partition", "more members than partitions"),
                 stages -> {
                     topicWithRecords(stages, "crowded", 1);
                     commit(stages.node().wire(), "crowd", "crowded", 1);
@@ -247,7 +247,7 @@ final class NodeFaults {
                 "a command is given a host that nobody knows",
                 Fault.NONE,
                 "every command",
-                List.of("no-such-host.invalid", "is not known here", "--bootstrap-server"),
+                List.of("no-such-host.invalid", "cannot be resolved", "--bootstrap-server"),
                 stages -> Told.text(stages.moldau("topics", "list", "-b", "no-such-host.invalid:9092"))));
         ALL.add(new Fault(
                 "controller-taken-for-a-broker",
@@ -262,14 +262,14 @@ final class NodeFaults {
                 "`doctor` is given an admin listener that is not there",
                 Fault.NONE,
                 "`doctor`",
-                List.of("admin listener http://127.0.0.1:", "does not answer", "admin.listener bound"),
+                List.of("admin listener http://127.0.0.1:", "does not respond", "admin.listener is bound"),
                 stages -> Told.text(stages.moldau(
                         "doctor", "-b", stages.node().bootstrap(), "--node", "http://127.0.0.1:" + stages.port()))));
         asked(
                 "no-access-rights-kept",
                 "`acls list` where there is no authorizer",
                 "`acls`",
-                List.of("keep no access rights (ACLs)", "no authorizer", "Everybody who reaches a listener"),
+                List.of("do not support ACLs", "no authorizer", "Every client that reaches a listener"),
                 "acls",
                 "list");
         asked(
@@ -285,7 +285,7 @@ final class NodeFaults {
                 "`explain error` of something that is no error of Kafka's",
                 Fault.NONE,
                 "`explain error`",
-                List.of("no error of Kafka's protocol", "NOT_ENOUGH_REPLICAS"),
+                List.of("not an error of the Kafka protocol", "NOT_ENOUGH_REPLICAS"),
                 stages -> Told.text(stages.moldau("explain", "error", "NOT_ENOUGH_REPLICA"))));
     }
 }

@@ -179,13 +179,13 @@ final class ProtocolFaults {
                 "topic-twice-in-a-request",
                 "CreateTopics that names a topic twice",
                 "INVALID_REQUEST",
-                List.of("twins", "newer version"),
+                List.of("twins", "upgrade it"),
                 wire -> wire.createTopics(Wire.topic("twins", 1), Wire.topic("twins", 2)));
         answer(
                 "partitions-fewer",
                 "CreatePartitions from two to one",
                 "INVALID_PARTITIONS",
-                List.of("2", "never taken away"),
+                List.of("2", "the count cannot be reduced"),
                 wire -> createPartitions(wire, "plain", 1));
         answer(
                 "partitions-of-nothing",
@@ -453,7 +453,7 @@ final class ProtocolFaults {
                 "zstd-from-an-old-client",
                 "Produce version 3 of records compressed with zstd",
                 "UNSUPPORTED_COMPRESSION_TYPE",
-                List.of("zstd", "newer client"),
+                List.of("zstd", "upgrade the client"),
                 wire -> wire.produce(
                         3,
                         -1,
@@ -548,19 +548,19 @@ final class ProtocolFaults {
                 "fetch-by-an-old-topic-id",
                 "Fetch by the id of a topic that is not there, as after it was deleted and made again",
                 "UNKNOWN_TOPIC_ID",
-                List.of("deleted and made again"),
+                List.of("recreated"),
                 wire -> fetch(wire, 13, "", new Uuid(7, 7), 0, -1, 0, -1));
         answer(
                 "fetch-session-unknown",
                 "Fetch in a session that the broker does not know",
                 "FETCH_SESSION_ID_NOT_FOUND",
-                List.of("begins a new session"),
+                List.of("opens a new fetch session"),
                 wire -> fetch(wire, 12, "plain", Uuid.ZERO, 0, -1, 12_345, 7));
         answer(
                 "leader-epoch-from-the-future",
                 "Fetch with a newer leader epoch than the partition has",
                 "UNKNOWN_LEADER_EPOCH",
-                List.of("new metadata"),
+                List.of("refreshes its metadata"),
                 wire -> fetch(wire, 12, "plain", Uuid.ZERO, 0, 99, 0, -1));
         answer(
                 "offsets-of-nothing",
@@ -626,7 +626,7 @@ final class ProtocolFaults {
                 "member-id-required",
                 "JoinGroup of a new member",
                 "MEMBER_ID_REQUIRED",
-                List.of("joins again"),
+                List.of("rejoins"),
                 wire -> wire.call(
                         ApiKey.JOIN_GROUP, 5, Wire.join("new", "", "consumer", "range"), JoinGroupResponseData.class));
         answer(
@@ -743,7 +743,7 @@ final class ProtocolFaults {
                 "rebalance-in-progress",
                 "Heartbeat while another member joins",
                 "REBALANCE_IN_PROGRESS",
-                List.of("joins again by itself", "explain group"),
+                List.of("rejoins automatically", "explain group"),
                 wire -> {
                     var member = wire.member("moving");
                     wire.call(
@@ -808,7 +808,7 @@ final class ProtocolFaults {
                 "api-versions-from-the-future",
                 "ApiVersions version 99",
                 "UNSUPPORTED_VERSION",
-                List.of("versions this node serves"),
+                List.of("this node's API versions"),
                 wire -> wire.versions(99));
         answer(
                 "sasl-without-sasl",

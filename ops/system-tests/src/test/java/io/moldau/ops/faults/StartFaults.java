@@ -99,7 +99,7 @@ final class StartFaults {
                 stages -> alone(Files.writeString(stages.folder().resolve("file"), "")));
         refused(
                 "data-not-writable",
-                "`log.dirs` is on a file system that takes no writes",
+                "`log.dirs` is on a file system that rejects writes",
                 List.of("Data directory /proc/moldau", "cannot be created", "log.dirs"),
                 stages -> alone(Path.of("/proc/moldau")));
         refused(
@@ -222,7 +222,7 @@ final class StartFaults {
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                             .start();
                     try {
-                        stages.until("serves", "brokers", "-b", listener);
+                        stages.until("online", "brokers", "-b", listener);
                         return Told.text(stages.moldau("doctor", "-b", listener, "--node", admin));
                     } finally {
                         process.destroyForcibly().waitFor();
@@ -257,17 +257,17 @@ final class StartFaults {
         dialled(
                 "advertised-host-unknown",
                 "`advertised.listeners` with a host that no name server knows",
-                List.of("no-such-host.invalid:9092", "does not know", "advertised.listeners"),
+                List.of("no-such-host.invalid:9092", "cannot resolve", "advertised.listeners"),
                 stages -> told(stages, "PLAINTEXT://no-such-host.invalid:9092"));
         dialled(
                 "advertised-port-closed",
                 "`advertised.listeners` with a port where nobody listens",
-                List.of("gets no answer", "refused", "advertised.listeners", "firewall"),
+                List.of("gets no response", "refused", "advertised.listeners", "firewall"),
                 stages -> told(stages, "PLAINTEXT://127.0.0.1:" + stages.port()));
         dialled(
                 "advertised-to-something-else",
                 "`advertised.listeners` with the port of a web server",
-                List.of("does not speak Kafka", "every client fails", "advertised.listeners"),
+                List.of("does not speak the Kafka", "every client fails", "advertised.listeners"),
                 stages -> {
                     try (var web = new Greeter("HTTP/1.1 400 Bad Request\r\n\r\n")) {
                         return told(stages, "PLAINTEXT://127.0.0.1:" + web.port());
@@ -276,7 +276,7 @@ final class StartFaults {
         dialled(
                 "advertised-to-another-cluster",
                 "`advertised.listeners` with the address of a node of another cluster",
-                List.of("a node of another cluster answers", "read and write there", "advertised.listeners"),
+                List.of("a node of another cluster responds", "read and write there", "advertised.listeners"),
                 stages -> {
                     try (AdministeredNode other =
                             stages.start(alone(stages.folder(), "moldau.cluster.id", OTHER_CLUSTER))) {
@@ -286,7 +286,7 @@ final class StartFaults {
         dialled(
                 "advertised-loopback",
                 "`advertised.listeners` with localhost, while it listens on every interface",
-                List.of("an address of this machine alone", "connect to themselves", "advertised.listeners"),
+                List.of("a loopback address", "connect to themselves", "advertised.listeners"),
                 stages -> {
                     int port = stages.port();
                     return told(
@@ -302,7 +302,7 @@ final class StartFaults {
                 "the same with a host that nobody knows, looked at from outside",
                 Fault.NONE,
                 "`doctor --node URL`",
-                List.of("tells clients to come to no-such-host.invalid", "not known here", "did not find itself"),
+                List.of("advertises no-such-host.invalid", "cannot be resolved", "could not reach itself"),
                 stages -> {
                     try (AdministeredNode node = stages.start(
                             alone(stages.folder(), "advertised.listeners", "PLAINTEXT://no-such-host.invalid:9092"))) {

@@ -149,7 +149,10 @@ final class TlsFaults {
         running(
                 "tls-certificate-refused",
                 "a new certificate that cannot be used is put in the place of the old one",
-                List.of("cannot use the new certificate of listener SSL", "shows the old one", "Its log says why"),
+                List.of(
+                        "cannot use the new certificate of listener SSL",
+                        "still presents the old one",
+                        "Its log says why"),
                 node(),
                 (node, keys) -> Files.writeString(keys, "no certificate"));
         ALL.add(new Fault(
@@ -178,7 +181,7 @@ final class TlsFaults {
                 List.of(
                         "closed 1 connection to listener SSL",
                         "tls",
-                        "a client without TLS",
+                        "a client does not use TLS",
                         "ssl.truststore.location"),
                 node(),
                 (node, keys) -> {
@@ -196,7 +199,7 @@ final class TlsFaults {
                 "`advertised.listeners` with a name that the certificate does not have",
                 Fault.NONE,
                 "a warning of `start` in its log",
-                List.of("Listener SSL", "the certificate does not fit", "subjectAltName"),
+                List.of("Listener SSL", "the certificate does not match", "subjectAltName"),
                 stages -> {
                     Path folder = stages.folder();
                     Map<String, String> settings = all(

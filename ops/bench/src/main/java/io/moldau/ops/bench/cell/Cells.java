@@ -97,7 +97,7 @@ public final class Cells {
                 new ProduceCell("E1", "produce as P1, by TLS", Via.TLS, one.megabytesPerSecond(20), 40_000),
                 new FlushedCell(
                         "D1",
-                        "produce as P8, but on the disk when acknowledged",
+                        "produce as P8, but fsynced before it is acknowledged",
                         ProduceLoad.of("d1", OF_16_KIB).acksAll(),
                         2_000));
     }
@@ -105,15 +105,15 @@ public final class Cells {
     private static List<Cell> reading() {
         var one = Filling.by(ProduceLoad.of("f1", OF_16_KIB));
         var hundred = Filling.by(ProduceLoad.of("f2", OF_16_KIB).partitions(100, 20));
-        var large =
-                new DrainCell("F1", "read one partition, answers of 1 MiB", Via.PLAIN, one, 600, FetchLoad.of("f1"), 4);
+        var large = new DrainCell(
+                "F1", "read one partition, responses of 1 MiB", Via.PLAIN, one, 600, FetchLoad.of("f1"), 4);
         return List.of(
                 large,
                 new ColdDrainCell("F1c", "read as F1, from the disk", large),
                 new DrainCell("F2", "read 100 partitions", Via.PLAIN, hundred, 600, FetchLoad.of("f2"), 4),
                 new DrainCell(
                         "F4",
-                        "read one partition, answers of 64 KiB",
+                        "read one partition, responses of 64 KiB",
                         Via.PLAIN,
                         one,
                         600,
@@ -135,9 +135,9 @@ public final class Cells {
                 new RebalanceCell("G2", "rebalances of a classic group of 200 members", 200),
                 new LatencyCell("L1", "500 single records of 1 KiB a second to a consumer", single, Optional.empty()),
                 new LatencyCell("L2", "as L1, beside 20 MB/s", single, Optional.of(beside)),
-                new IdleCell("I1", "a node at rest, after the cells before"),
-                new ConnectionsCell("I2", "1,000 connections that say nothing", 1_000),
-                new TopicsCell("M1", "100 topics of 10 partitions: make, list, delete", 100, 10));
+                new IdleCell("I1", "an idle node, after the earlier cells"),
+                new ConnectionsCell("I2", "1,000 idle connections", 1_000),
+                new TopicsCell("M1", "100 topics of 10 partitions: create, list, delete", 100, 10));
     }
 
     private static List<Cell> ofWholeNodes() {

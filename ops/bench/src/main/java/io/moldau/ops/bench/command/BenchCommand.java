@@ -45,19 +45,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         description = {
-            "Measures how fast a cluster takes records, gives them, and how long one needs from end to end.",
+            "Measures a cluster's produce and consume throughput, and its end-to-end latency.",
             "",
             "  produce     from when a record is due until it is acknowledged",
             "  consume     reads what is there, from the beginning, and again if that is not enough",
             "  end-to-end  from when a record is due until a consumer has it; 1000 records a second unless"
                     + " --throughput says otherwise",
             "",
-            "Without a name all three, one after the other. With --throughput, records are due at that rate whether"
-                    + " the cluster keeps up or not, and one that had to wait counts with its wait. The topic is made for"
-                    + " the bench and removed after it, unless --topic names one; that one is written into and kept."
-                    + " MiB/s are of values, before compression. It works with any cluster that speaks Kafka's protocol.",
+            "Without a name it runs all three in turn. With --throughput, records are due at that"
+                    + " rate whether the cluster keeps up or not, and waiting counts as latency. A topic is"
+                    + " created for the run and deleted afterwards, unless --topic names one, which is written"
+                    + " to and kept. MiB/s counts values before compression. It works with any cluster that"
+                    + " speaks the Kafka protocol.",
             "",
-            "Records that fail or do not come make the exit status 1."
+            "Failed or missing records make the exit status 1."
         },
         footer = {
             "",
@@ -107,13 +108,13 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = {"-t", "--topic"},
             paramLabel = "TOPIC",
-            description = "A topic that exists, instead of one made for this.")
+            description = "Use this existing topic instead of a temporary one.")
     private @Nullable String named;
 
     @Option(
             names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "Partitions of the topic that is made (default: " + DEFAULT_PARTITIONS + ").")
+            description = "Partitions of the temporary topic (default: " + DEFAULT_PARTITIONS + ").")
     private @Nullable Integer partitions;
 
     @Option(
@@ -125,20 +126,20 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--records", "--num-records"},
             paramLabel = "N",
-            description = "So many records, after the warm-up (default: by --duration).")
+            description = "The number of records, after the warm-up (default: by --duration).")
     private @Nullable Long records;
 
     @Option(
             names = {"-d", "--duration"},
             paramLabel = "SECONDS",
-            description = "So long, after the warm-up (default: 10).")
+            description = "The duration, after the warm-up (default: 10).")
     private @Nullable Integer seconds;
 
     @Option(
             names = {"-w", "--warm-up"},
             paramLabel = "SECONDS",
             defaultValue = "3",
-            description = "How long before anything is measured (default: ${DEFAULT-VALUE}).")
+            description = "The warm-up time, which is not measured (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(
@@ -151,7 +152,7 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--throughput",
             paramLabel = "N",
-            description = "Records a second, of all producers together (default: as many as go).")
+            description = "Records per second over all producers (default: unlimited).")
     private double perSecond;
 
     @Option(
@@ -182,13 +183,13 @@ final class BenchCommand implements Callable<Integer> {
             description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).")
     private String compression = "none";
 
-    @Option(
-            names = "--linger",
-            paramLabel = "MS",
-            description = "How long records wait for others of their batch (default: the client's).")
+    @Option(names = "--linger", paramLabel = "MS", description = "The producers' linger.ms (default: the client's).")
     private @Nullable Integer lingerMs;
 
-    @Option(names = "--batch-size", paramLabel = "BYTES", description = "The largest batch (default: the client's).")
+    @Option(
+            names = "--batch-size",
+            paramLabel = "BYTES",
+            description = "The producers' batch.size (default: the client's).")
     private @Nullable Integer batchBytes;
 
     @Option(
@@ -230,7 +231,7 @@ final class BenchCommand implements Callable<Integer> {
                         replicas == null ? OptionalInt.empty() : OptionalInt.of(replicas),
                         Map.of(),
                         false);
-                context.note("topic " + topic + " is made");
+                context.note("topic " + topic + " is created");
             } else {
                 var there = cluster.topics(List.of(topic));
                 context.note("topic " + topic + " has "
@@ -253,7 +254,7 @@ final class BenchCommand implements Callable<Integer> {
             if (Stream.of(Mode.values()).noneMatch(it -> it.word.equals(mode))) {
                 throw new ParameterException(
                         Objects.requireNonNull(spec).commandLine(),
-                        "'" + mode + "' is none of " + String.join(", ", new Mode.Words()));
+                        "'" + mode + "' is not one of " + String.join(", ", new Mode.Words()));
             }
         }
         if (records != null && seconds != null) {
@@ -261,8 +262,9 @@ final class BenchCommand implements Callable<Integer> {
         }
         if (named != null && (partitions != null || replicas != null)) {
             throw new ToolException(
-                    "--partitions and --replication-factor are for the topic that is made, and --topic names one.",
-                    "Leave --topic away, or the others.");
+                    "--partitions and --replication-factor apply to a temporary topic, but --topic names an"
+                            + " existing one.",
+                    "Omit either --topic or the others.");
         }
         atLeast("--record-size", recordBytes, BenchPayload.LEAST_BYTES);
         atLeast("--producers", producers, 1);
@@ -361,7 +363,7 @@ final class BenchCommand implements Callable<Integer> {
             if (consumer.endOffsets(there).values().stream().allMatch(end -> end == 0)) {
                 throw new ToolException(
                         "Topic " + plan.topic() + " is empty: there is nothing to consume.",
-                        "Run 'moldau bench produce' into it first, or leave --topic away.");
+                        "Run 'moldau bench produce' into it first, or omit --topic.");
             }
         } catch (KafkaException e) {
             throw Bootstrap.calls(plan.consumer(), context.machine()).explained("the ends of topic " + plan.topic(), e);
@@ -384,7 +386,7 @@ final class BenchCommand implements Callable<Integer> {
             if (!readers.awaitReady()) {
                 throw new ToolException(
                         "The consumers did not find where topic " + plan.topic() + " ends.",
-                        "'moldau explain partition' and 'moldau doctor' may tell why.");
+                        "Check 'moldau explain partition' and 'moldau doctor'.");
             }
             var sender = producers(plan, run);
             var sending = BenchThreads.start(word + ", acknowledged", plan, sender, context, true, stopped::get);

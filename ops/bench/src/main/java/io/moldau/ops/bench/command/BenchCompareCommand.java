@@ -41,13 +41,13 @@ import picocli.CommandLine.Option;
         description = {
             "Compares Moldau with Apache Kafka, or another broker that speaks its protocol, on this machine.",
             "",
-            "Starts nodes of both, gives them the same load in turn, and prints medians. Every ratio above 1 means that"
-                    + " Moldau leads. Processor time is that of the broker's processes without the JIT compiler, and told"
-                    + " on Linux only. Nodes have ports and folders of their own, which are removed at the end. Ctrl-C ends"
-                    + " it early and prints what there is.",
+            "Starts nodes of both, gives them the same load in turn, and prints medians. A ratio"
+                    + " above 1 means that Moldau leads. CPU time is that of the broker's processes without the"
+                    + " JIT compiler, and is reported on Linux only. Nodes use their own ports and directories,"
+                    + " which are removed at the end. Ctrl-C stops early and prints the results so far.",
             "",
-            "A machine that does other things beside it spoils latencies and rates first: the load average before every"
-                    + " round is in the JSON."
+            "Other load on the machine distorts latencies and rates first: the JSON has the load"
+                    + " average before every round."
         },
         footer = {
             "",
@@ -66,14 +66,15 @@ final class BenchCompareCommand implements Callable<Integer> {
     @Option(
             names = "--peer",
             paramLabel = "DIR",
-            description = "An unpacked distribution of Apache Kafka, or a folder of its jars. Without a peer Moldau is"
-                    + " measured alone.")
+            description =
+                    "An unpacked distribution of Apache Kafka, or a directory of its jars. Without a peer Moldau is"
+                            + " measured alone.")
     private @Nullable Path peer;
 
     @Option(
             names = "--peer-command",
             paramLabel = "COMMAND",
-            description = "Runs one node of another broker in the foreground, and prepares its folder where that is"
+            description = "Runs one node of another broker in the foreground, and prepares its directory if that is"
                     + " empty. {dir}, {port}, {controllerPort}, {heap}, {id}, {voters}, {replicas} and {settings}, a file"
                     + " of broker properties, are replaced.")
     private @Nullable String peerCommand;
@@ -109,13 +110,13 @@ final class BenchCompareCommand implements Callable<Integer> {
             description = "One short round with little warm-up and data: shows that it works, proves nothing.")
     private boolean quick;
 
-    @Option(names = "--list", description = "Only say which cells there are.")
+    @Option(names = "--list", description = "Only list the cells.")
     private boolean list;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "Where nodes keep their data meanwhile, some GB of it (default: here).")
+            description = "Where nodes keep their temporary data, several GB (default: the working directory).")
     private @Nullable Path folder;
 
     @Option(
@@ -213,7 +214,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         String launcher = System.getProperty("moldau.launcher");
         if (launcher == null) {
             throw new ToolException(
-                    "The launcher of nodes is not known.", "Run 'bin/moldau bench compare', which tells it.");
+                    "The launcher of nodes is not known.", "Run 'bin/moldau bench compare', which sets it.");
         }
         List<Subject> subjects = new ArrayList<>();
         subjects.add(new MoldauSubject("Moldau " + version(), Path.of(launcher), heap));
@@ -226,8 +227,8 @@ final class BenchCompareCommand implements Callable<Integer> {
                 subjects.add(KafkaSubject.of(java, peer, heap));
             } catch (IllegalArgumentException e) {
                 throw new ToolException(
-                        "--peer is no Apache Kafka: " + e.getMessage() + ".",
-                        "Name the folder that its archive unpacks to, or start another broker by --peer-command.");
+                        "--peer is not an Apache Kafka distribution: " + e.getMessage() + ".",
+                        "Name the directory that its archive unpacks to, or start another broker by --peer-command.");
             }
         }
         if (peerCommand != null) {

@@ -144,7 +144,7 @@ record BenchShareCell(String name, String description, Clients clients) implemen
             }
             for (var record : consumer.poll(POLL)) {
                 if (record.deliveryCount().orElseThrow() > 1) {
-                    throw new BenchFailure("offset " + record.offset() + " came again although it was accepted");
+                    throw new BenchFailure("offset " + record.offset() + " was redelivered although it was accepted");
                 }
                 each.accept(record.value());
                 read++;

@@ -42,7 +42,7 @@ final class Answers {
         while (in.position() - begin >= Integer.BYTES) {
             int size = in.getInt(begin);
             if (size < 0 || size > LARGEST_BYTES) {
-                throw new IOException("an answer claims to have " + size + " bytes");
+                throw new IOException("a response claims to have " + size + " bytes");
             }
             if (in.position() - begin - Integer.BYTES < size) {
                 break;

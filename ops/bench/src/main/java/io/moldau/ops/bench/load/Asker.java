@@ -64,7 +64,7 @@ public final class Asker {
         try (var client = new RawClient(node, Frames.CLIENT)) {
             return client.call(api, version, request, answer);
         } catch (MalformedMessageException e) {
-            throw new IOException("The answer to " + api + " cannot be read.", e);
+            throw new IOException("The response to " + api + " cannot be read.", e);
         }
     }
 
@@ -89,7 +89,8 @@ public final class Asker {
         for (CreatableTopicResult topic : answer.topics()) {
             var error = Errors.forCode(topic.errorCode());
             if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
-                throw new BenchFailure("topic " + topic.name() + " is refused: " + error + ", " + topic.errorMessage());
+                throw new BenchFailure(
+                        "topic " + topic.name() + " was rejected: " + error + ", " + topic.errorMessage());
             }
         }
     }
@@ -184,7 +185,7 @@ public final class Asker {
             var request = new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false);
             return call(ApiKey.METADATA, METADATA, request, MetadataResponseData.class);
         } catch (IOException e) {
-            throw new BenchFailure("the node does not tell its metadata", e);
+            throw new BenchFailure("the node does not return its metadata", e);
         }
     }
 

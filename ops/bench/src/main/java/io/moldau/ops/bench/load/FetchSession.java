@@ -101,7 +101,7 @@ final class FetchSession implements AutoCloseable {
 
     private static void check(short error) {
         if (error != 0) {
-            throw new BenchFailure("a fetch was refused with " + Errors.forCode(error));
+            throw new BenchFailure("a fetch was rejected with " + Errors.forCode(error));
         }
     }
 

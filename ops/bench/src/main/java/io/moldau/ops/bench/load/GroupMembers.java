@@ -122,7 +122,7 @@ public final class GroupMembers implements AutoCloseable {
 
     private void expectNone(short code) {
         if (code != Errors.NONE.code()) {
-            throw new BenchFailure("a member of group " + group + " is refused: " + Errors.forCode(code));
+            throw new BenchFailure("a member of group " + group + " was rejected: " + Errors.forCode(code));
         }
     }
 

@@ -111,7 +111,7 @@ final class Lane implements AutoCloseable {
             clock.checkStopped();
             checkSound();
             if (clock.nanos() > deadline) {
-                throw new BenchFailure("requests were not answered within " + LAST_ANSWERS_SECONDS + " s");
+                throw new BenchFailure("requests got no response within " + LAST_ANSWERS_SECONDS + " s");
             }
         }
     }

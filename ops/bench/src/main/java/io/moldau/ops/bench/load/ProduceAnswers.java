@@ -36,7 +36,7 @@ final class ProduceAnswers implements Answers.Reader {
     /// @throws BenchFailure if there was any
     void check() {
         if (errors > 0) {
-            throw new BenchFailure(errors + " batches were refused, the first with " + Errors.forCode(first));
+            throw new BenchFailure(errors + " batches were rejected, the first with " + Errors.forCode(first));
         }
     }
 }

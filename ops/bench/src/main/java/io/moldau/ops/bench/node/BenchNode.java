@@ -123,7 +123,7 @@ public final class BenchNode implements AutoCloseable {
     /// @throws BenchFailure with the last of what it said, if its process has ended
     public void checkAlive() {
         if (!process.isAlive()) {
-            throw new BenchFailure(subject.name() + " has ended by itself: " + lastLines(output));
+            throw new BenchFailure(subject.name() + " exited unexpectedly: " + lastLines(output));
         }
     }
 

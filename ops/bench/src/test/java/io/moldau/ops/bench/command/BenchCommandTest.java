@@ -78,7 +78,7 @@ class BenchCommandTest {
     void wrongWishesAreRefusedBeforeAnythingIsDone() {
         for (var wrong : Map.of(
                         "bench -n 5 -d 5", "exclude each other",
-                        "bench -t a -p 3", "--topic names one",
+                        "bench -t a -p 3", "--topic names an existing one",
                         "bench -s 3", "must be 16 or more",
                         "bench --producers 0", "must be 1 or more")
                 .entrySet()) {
@@ -86,7 +86,7 @@ class BenchCommandTest {
             assertThat(typed.error()).contains(wrong.getValue());
         }
         assertThat(typed.run("bench consumption")).isEqualTo(2);
-        assertThat(typed.error()).contains("'consumption' is none of produce, consume, end-to-end");
+        assertThat(typed.error()).contains("'consumption' is not one of produce, consume, end-to-end");
         assertThat(cluster.told).isEmpty();
     }
 
