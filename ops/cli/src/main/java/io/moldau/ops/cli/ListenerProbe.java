@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether a listener wants another `security.protocol` than the client has. Such a listener only closes
-/// the connection, which Kafka's client retries until its timeout.
+/// Finds out whether a listener wants another `security.protocol` than the client has. Such a listener only
+/// closes the connection, which Kafka's client retries until its timeout.
 ///
 /// If the two match, this costs one connection and one request. No credentials are sent.
 final class ListenerProbe {

@@ -75,7 +75,8 @@ final class UnreadRecords implements AutoCloseable {
                 ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, Integer.toString(PARTITION_BYTES)));
     }
 
-    /// The lag by partition. What could not be read, for want of the right to READ or within the bounds, counts as lag.
+    /// The lag by partition. What could not be read, for want of the right to READ or within the bounds, counts
+    /// as lag.
     Map<io.moldau.common.TopicPartition, Long> of(
             Map<io.moldau.common.TopicPartition, Long> offsets, Map<io.moldau.common.TopicPartition, Long> ends) {
         Map<TopicPartition, Count> counts = new HashMap<>();

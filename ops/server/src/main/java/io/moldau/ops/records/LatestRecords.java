@@ -17,11 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the latest records of a topic over its partitions, newest first, within the bounds of one search. For one
-/// search.
+/// Finds the latest records of a topic over its partitions, newest first, within the bounds of one search. For
+/// one search.
 ///
-/// Partitions are read backwards in growing windows, always the one whose scanned range begins latest. The search ends
-/// when no partition can have a newer match than the oldest one kept; this takes timestamps to rise with offsets.
+/// Partitions are read backwards in growing windows, always the one whose scanned range begins latest. The
+/// search ends when no partition can have a newer match than the oldest one kept; this takes timestamps to rise
+/// with offsets.
 public final class LatestRecords {
 
     private static final int WINDOW_GROWTH = 4;

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a text in the key, value and headers of records, whatever the case of ASCII letters. The time is linear in the
-/// record's size for every text (Knuth-Morris-Pratt). Immutable.
+/// Finds a text in the key, value and headers of records, whatever the case of ASCII letters. The time is
+/// linear in the record's size for every text (Knuth-Morris-Pratt). Immutable.
 public final class TextFilter {
 
     public static final int MOST_BYTES = 1_000;

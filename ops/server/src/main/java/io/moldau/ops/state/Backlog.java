@@ -9,8 +9,8 @@ import java.util.HashMap;
 /// Finds out which of the offsets behind a group's position are no lag: transaction markers, which no consumer
 /// receives, and the records of aborted transactions. Pure; for one scan.
 ///
-/// The scan ends at the first batch outside a transaction, so other topics cost one batch header. Whatever lies behind
-/// the scanned range counts as lag.
+/// The scan ends at the first batch outside a transaction, so other topics cost one batch header. Whatever lies
+/// behind the scanned range counts as lag.
 import java.util.Map;
 
 final class Backlog {

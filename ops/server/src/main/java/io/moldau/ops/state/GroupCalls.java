@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Asks one broker for the groups that it coordinates: this node directly, another one by Kafka's protocol. Each type
-/// of group has a request of its own. Thread-safe.
+/// Asks one broker for the groups that it coordinates: this node directly, another one by Kafka's protocol.
+/// Each type of group has a request of its own. Thread-safe.
 final class GroupCalls {
 
     static final int MOST_GROUPS = 1_000;

@@ -20,16 +20,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// State and members of a group of any type, from the response that describes that type. Entries with an error are
-/// left out. A value.
+/// State and members of a group of any type, from the response that describes that type. Entries with an error
+/// are left out. A value.
 record GroupDescription(String id, String state, String assignor, List<Member> members) {
 
     GroupDescription {
         members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
     }
 
-    /// `Dead` is how this request describes a group that has been deleted, or has changed its type, since it was
-    /// listed.
+    /// `Dead` is how this request describes a group that has been deleted, or has changed its type, since it
+    /// was listed.
     static List<GroupDescription> ofClassic(List<DescribeGroupsResponseData.DescribedGroup> groups) {
         return groups.stream()
                 .filter(group -> group.errorCode() == Errors.NONE.code()

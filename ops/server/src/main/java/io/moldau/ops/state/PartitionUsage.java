@@ -21,8 +21,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Offsets and sizes of partitions as their leaders have them. However many partitions are measured, each other broker
-/// gets three requests. Thread-safe.
+/// Offsets and sizes of partitions as their leaders have them. However many partitions are measured, each other
+/// broker gets three requests. Thread-safe.
 public final class PartitionUsage {
 
     /// Partitions beyond these are not measured.
