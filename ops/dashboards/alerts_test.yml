@@ -22,8 +22,9 @@ tests:
               job: "moldau"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 does not answer"
-              description: "Prometheus cannot scrape the node's admin listener: the process is down, hangs, or is cut off. Look at its log; `/live` says whether it answers at all."
+              summary: "a:9644 is down"
+              description: "Prometheus cannot scrape the admin listener: the process has stopped, hangs or is unreachable. Check its log and `/live`."
+              runbook_url: "ops/docs/operations.md#moldaunodedown"
   - interval: 30s
     name: MoldauNodeNotReady
     input_series:
@@ -42,8 +43,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 does not serve clients"
-              description: "The process lives and is fenced or stopping. `/ready` says why."
+              summary: "a:9644 is not ready"
+              description: "The process runs but is recovering, fenced or shutting down. `/ready` has the reason."
+              runbook_url: "ops/docs/operations.md#moldaunodenotready"
   - interval: 30s
     name: MoldauNoActiveController
     input_series:
@@ -62,7 +64,8 @@ tests:
               severity: "critical"
             exp_annotations:
               summary: "The cluster has no active controller, or more than one"
-              description: "Without one nothing can be created, changed or elected; what is led goes on. Look at the quorum: a majority of its voters must run and reach each other."
+              description: "Topics cannot be changed and no leaders are elected; existing leaders keep serving. A majority of the voters must run and reach each other."
+              runbook_url: "ops/docs/operations.md#moldaunoactivecontroller"
   - interval: 30s
     name: MoldauOfflinePartitions
     input_series:
@@ -81,7 +84,8 @@ tests:
               severity: "critical"
             exp_annotations:
               summary: "Partitions have no leader"
-              description: "Nobody can read or write them. Start the brokers that hold their last in-sync replicas; `/api/v1/topics` counts them by topic."
+              description: "They cannot be read or written. Start the brokers that hold their last in-sync replicas."
+              runbook_url: "ops/docs/operations.md#moldauofflinepartitions"
   - interval: 30s
     name: MoldauUnderMinIsr
     input_series:
@@ -99,8 +103,9 @@ tests:
           - exp_labels:
               severity: "critical"
             exp_annotations:
-              summary: "Partitions have fewer replicas in sync than min.insync.replicas"
-              description: "Producers with acks=all are refused. Bring the missing brokers back, or move the replicas."
+              summary: "Partitions have fewer in-sync replicas than min.insync.replicas"
+              description: "Produce requests with acks=all are rejected. Start the missing brokers, or reassign the replicas."
+              runbook_url: "ops/docs/operations.md#moldauunderminisr"
   - interval: 30s
     name: MoldauUnderReplicated
     input_series:
@@ -119,8 +124,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 leads partitions that miss replicas"
+              summary: "a:9644 leads under-replicated partitions"
               description: "Followers are down or cannot keep up. One more failure may take partitions below min.insync.replicas."
+              runbook_url: "ops/docs/operations.md#moldauunderreplicated"
   - interval: 30s
     name: MoldauBrokerFenced
     input_series:
@@ -138,6 +144,7 @@ tests:
             exp_annotations:
               summary: "A registered broker is fenced"
               description: "It is down, starting, or cannot reach the controller. If it is gone for good, unregister it."
+              runbook_url: "ops/docs/operations.md#moldaubrokerfenced"
   - interval: 30s
     name: MoldauOfflineLogDirectory
     input_series:
@@ -154,8 +161,9 @@ tests:
               severity: "critical"
               instance: "a:9644"
             exp_annotations:
-              summary: "A data directory of a:9644 failed"
-              description: "Its disk gave an error. The replicas in it are offline until the disk is mended and the node restarted."
+              summary: "A log directory of a:9644 is offline"
+              description: "Its disk returned an I/O error. Its replicas are offline until the disk is repaired or replaced and the node restarted."
+              runbook_url: "ops/docs/operations.md#moldauofflinelogdirectory"
   - interval: 30s
     name: MoldauDiskRefusesRecords
     input_series:
@@ -173,8 +181,9 @@ tests:
               instance: "a:9644"
               directory: "/data"
             exp_annotations:
-              summary: "/data on a:9644 is full, producers are refused"
-              description: "Everything else goes on. Delete records, shorten retention, or make room on the disk; writes return by themselves."
+              summary: "/data on a:9644 is full and rejects produce requests"
+              description: "Other requests are still served. Delete records, shorten retention or add disk space; writes resume automatically."
+              runbook_url: "ops/docs/operations.md#moldaudiskrefusesrecords"
   - interval: 30s
     name: MoldauDiskAlmostFull
     input_series:
@@ -194,8 +203,9 @@ tests:
               instance: "a:9644"
               directory: "/data"
             exp_annotations:
-              summary: "/data on a:9644 has less than a tenth of its disk left"
-              description: "Below moldau.storage.full.bytes its partitions take no records of clients. Delete, shorten retention, or move replicas away."
+              summary: "/data on a:9644 has less than 10 % free disk space"
+              description: "Below moldau.storage.full.bytes, produce requests are rejected. Add space, shorten retention, or reassign replicas."
+              runbook_url: "ops/docs/operations.md#moldaudiskalmostfull"
   - interval: 30s
     name: MoldauDiskFullWithinADay
     input_series:
@@ -216,7 +226,8 @@ tests:
               directory: "/data"
             exp_annotations:
               summary: "/data on a:9644 will be full within a day"
-              description: "At the pace of the last six hours. Shorten retention, or move replicas away."
+              description: "Extrapolated from the last six hours. Add space, shorten retention, or reassign replicas."
+              runbook_url: "ops/docs/operations.md#moldaudiskfullwithinaday"
   - interval: 30s
     name: MoldauQuorumVoterSilent
     input_series:
@@ -236,8 +247,9 @@ tests:
               instance: "a:9644"
               voter: "3"
             exp_annotations:
-              summary: "The quorum's leader does not hear of voter 3"
-              description: "That controller is down or cut off. The quorum goes on as long as a majority is there."
+              summary: "Voter 3 does not respond to the quorum leader"
+              description: "That controller is down or unreachable. The quorum works as long as a majority is up."
+              runbook_url: "ops/docs/operations.md#moldauquorumvotersilent"
   - interval: 30s
     name: MoldauQuorumVoterBehind
     input_series:
@@ -255,8 +267,9 @@ tests:
               instance: "a:9644"
               voter: "3"
             exp_annotations:
-              summary: "Voter 3 misses more than a thousand entries of the metadata log"
-              description: "It is heard of and does not keep up: a slow disk or network. It cannot be counted on in a failure."
+              summary: "Voter 3 lags more than 1,000 entries behind the metadata log"
+              description: "It responds but does not keep up, so it may not help in a failover. Check its disk and network."
+              runbook_url: "ops/docs/operations.md#moldauquorumvoterbehind"
   - interval: 30s
     name: MoldauManyElections
     input_series:
@@ -276,7 +289,8 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "The metadata quorum keeps electing leaders"
-              description: "More than five in a quarter of an hour, as a:9644 saw it: voters that pause (memory, disk) or a network that drops."
+              description: "a:9644 saw more than five elections in 15 minutes. Look for JVM pauses, slow disks and packet loss on the controllers."
+              runbook_url: "ops/docs/operations.md#moldaumanyelections"
   - interval: 30s
     name: MoldauMetadataBehind
     input_series:
@@ -295,8 +309,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 does not follow the metadata"
-              description: "It is more than a thousand entries behind the others: cut off from the controllers, or overloaded."
+              summary: "a:9644 lags behind the metadata log"
+              description: "It is more than 1,000 entries behind the other nodes: it cannot reach the controllers, or is overloaded."
+              runbook_url: "ops/docs/operations.md#moldaumetadatabehind"
   - interval: 30s
     name: MoldauMetadataSilent
     input_series:
@@ -315,8 +330,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "No controller answers a:9644"
-              description: "It goes on with the metadata it has. Look whether the controllers run and can be reached from there; `moldau quorum status` asks them."
+              summary: "a:9644 gets no response from any controller"
+              description: "It keeps serving with the metadata it has. Check that the controllers run and are reachable from it; see `moldau quorum status`."
+              runbook_url: "ops/docs/operations.md#moldaumetadatasilent"
   - interval: 30s
     name: MoldauUncleanElection
     input_series:
@@ -335,8 +351,9 @@ tests:
               severity: "critical"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 leads a partition though it was not in sync"
-              description: "Records that were acknowledged may be gone. Either no replica was known to be complete, after a power loss or a replaced or restored disk, and the longest log was elected; or `unclean.leader.election.enable` is on, or somebody asked for it. Delete nothing: a replica that had more keeps it aside, and `moldau doctor` names the folder."
+              summary: "Unclean leader election on a:9644"
+              description: "Acknowledged records may be lost. Either no replica was known to be complete and the longest log was elected, or an unclean election was enabled or requested. Delete nothing."
+              runbook_url: "ops/docs/operations.md#moldauuncleanelection"
   - interval: 30s
     name: MoldauWrongEpochInMetadataLog
     input_series:
@@ -353,8 +370,9 @@ tests:
               severity: "critical"
               instance: "a:9644"
             exp_annotations:
-              summary: "The metadata log of a:9644 holds an entry of a wrong epoch"
-              description: "This must never happen. Keep the logs and the metadata directories, and report it."
+              summary: "The metadata log of a:9644 has an entry with the wrong epoch"
+              description: "This is a bug. Keep the node logs and the metadata directories, and report it."
+              runbook_url: "ops/docs/operations.md#moldauwrongepochinmetadatalog"
   - interval: 30s
     name: MoldauGroupBehind
     input_series:
@@ -374,8 +392,9 @@ tests:
               instance: "a:9644"
               consumergroup: "g"
             exp_annotations:
-              summary: "Group g has records unread for more than ten minutes"
-              description: "It is too slow, or stopped. `/api/v1/groups` says in which partitions."
+              summary: "Group g lags more than ten minutes"
+              description: "Its consumers are too slow or have stopped. `moldau groups describe` shows the partitions."
+              runbook_url: "ops/docs/operations.md#moldaugroupbehind"
   - interval: 30s
     name: MoldauGroupStuck
     input_series:
@@ -399,8 +418,9 @@ tests:
               consumergroup: "g"
               topic: "t"
             exp_annotations:
-              summary: "Group g does not get on in t"
-              description: "There is something to read and nothing was committed for ten minutes: no members, a record its members fail on, or a rebalance that does not end."
+              summary: "Group g makes no progress in t"
+              description: "It has lag and has committed nothing for ten minutes: it has no members, they fail on a record, or a rebalance does not finish."
+              runbook_url: "ops/docs/operations.md#moldaugroupstuck"
   - interval: 30s
     name: MoldauServerErrors
     input_series:
@@ -421,8 +441,9 @@ tests:
               request: "Produce"
               error: "KAFKA_STORAGE_ERROR"
             exp_annotations:
-              summary: "a:9644 answers Produce with KAFKA_STORAGE_ERROR"
-              description: "Errors that a client is not to blame for. The node's log says more."
+              summary: "a:9644 responds to Produce with KAFKA_STORAGE_ERROR"
+              description: "These errors point to the node or its disks. See the node log."
+              runbook_url: "ops/docs/operations.md#moldauservererrors"
   - interval: 30s
     name: MoldauProduceSlow
     input_series:
@@ -443,8 +464,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "One produce in a hundred on a:9644 takes more than a second"
-              description: "Phase `wait` is replication, `handle` the node itself, `send` the client's side of the connection."
+              summary: "Produce p99 latency on a:9644 is above one second"
+              description: "In moldau_request_duration_seconds, phase `wait` is replication, `handle` is this node, and `send` is the client's connection."
+              runbook_url: "ops/docs/operations.md#moldauproduceslow"
   - interval: 30s
     name: MoldauFlushSlow
     input_series:
@@ -465,8 +487,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "The disk of a:9644 takes more than a second to force a log"
-              description: "It is overloaded or about to fail."
+              summary: "fsync p99 latency on a:9644 is above one second"
+              description: "The disk is overloaded or about to fail."
+              runbook_url: "ops/docs/operations.md#moldauflushslow"
   - interval: 30s
     name: MoldauRequestMemoryFull
     input_series:
@@ -485,8 +508,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has nearly no memory left for requests"
-              description: "Clients are not read from any more while it lasts. More arrives than is served: look at phases of requests, and at `queued.max.request.bytes`."
+              summary: "a:9644 is almost out of request memory"
+              description: "It stops reading from producers while this lasts. Check the request phases for the bottleneck, and `queued.max.request.bytes`."
+              runbook_url: "ops/docs/operations.md#moldaurequestmemoryfull"
   - interval: 30s
     name: MoldauConnectionsRefused
     input_series:
@@ -506,8 +530,9 @@ tests:
               instance: "a:9644"
               listener: "PLAINTEXT"
             exp_annotations:
-              summary: "a:9644 refuses connections on PLAINTEXT"
-              description: "`max.connections` or `max.connections.per.ip` is reached. Some client opens connections and does not close them."
+              summary: "a:9644 rejects connections on PLAINTEXT"
+              description: "`max.connections` or `max.connections.per.ip` is reached. Look for a client that leaks connections."
+              runbook_url: "ops/docs/operations.md#moldauconnectionsrefused"
   - interval: 30s
     name: MoldauLoginsRefused
     input_series:
@@ -526,8 +551,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 refuses logins"
-              description: "Clients try to log in by SASL, and are refused again and again. The log of such a client says which mechanism or password it uses; on a listener without SASL its security.protocol has to be PLAINTEXT."
+              summary: "SASL authentication keeps failing on a:9644"
+              description: "A client has a wrong password, mechanism or security.protocol. The node log names its address (`Authentication failed`)."
+              runbook_url: "ops/docs/operations.md#moldauloginsrefused"
   - interval: 30s
     name: MoldauPasswordGuessing
     input_series:
@@ -547,8 +573,9 @@ tests:
               instance: "a:9644"
               listener: "SASL_PLAINTEXT"
             exp_annotations:
-              summary: "Somebody guesses passwords on a:9644, listener SASL_PLAINTEXT"
-              description: "More than ten wrong passwords a second come for one user or from one address, and wait for their turn. The node's log names user and address (`login refused`): shut that address out, or find the client that has an old password."
+              summary: "Password guessing on a:9644, listener SASL_PLAINTEXT"
+              description: "One user or address fails to authenticate more than ten times a second and is throttled. The node log names both (`Authentication failed`). Block the address, or find the client with an outdated password."
+              runbook_url: "ops/docs/operations.md#moldaupasswordguessing"
   - interval: 30s
     name: MoldauFileDescriptorsLow
     input_series:
@@ -567,8 +594,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has used four fifths of its file descriptors"
-              description: "Each segment and each connection takes some. Raise `ulimit -n` and restart the node."
+              summary: "a:9644 has used 80 % of its file descriptors"
+              description: "Segments and connections use them. Raise `ulimit -n` and restart the node."
+              runbook_url: "ops/docs/operations.md#moldaufiledescriptorslow"
   - interval: 30s
     name: MoldauFileDescriptorsExhausted
     input_series:
@@ -587,7 +615,8 @@ tests:
               use: "clients"
             exp_annotations:
               summary: "a:9644 has no file descriptors left for clients"
-              description: "It refuses connections, or reads and writes that clients then retry. Raise `ulimit -n` and restart the node, or find the client that leaks connections."
+              description: "It rejects connections, or reads and writes that clients then retry. Raise `ulimit -n` and restart the node, or find the client that leaks connections."
+              runbook_url: "ops/docs/operations.md#moldaufiledescriptorsexhausted"
   - interval: 30s
     name: MoldauHeapFull
     input_series:
@@ -607,7 +636,8 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "The heap of a:9644 is full"
-              description: "It collects garbage all the time. Give it more with `MOLDAU_HEAP`."
+              description: "Garbage collection runs constantly. Restart the node with a larger `MOLDAU_HEAP`."
+              runbook_url: "ops/docs/operations.md#moldauheapfull"
   - interval: 30s
     name: MoldauMemoryShareFilling
     input_series:
@@ -629,6 +659,7 @@ tests:
             exp_annotations:
               summary: "The memory for groups on a:9644 is nearly used up"
               description: "At the limit the node refuses new ones. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
+              runbook_url: "ops/docs/operations.md#moldaumemorysharefilling"
   - interval: 30s
     name: MoldauMemoryRefusals
     input_series:
@@ -648,6 +679,7 @@ tests:
             exp_annotations:
               summary: "a:9644 refuses requests for lack of memory for offsets"
               description: "The node's log has the sizes. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
+              runbook_url: "ops/docs/operations.md#moldaumemoryrefusals"
   - interval: 30s
     name: MoldauLeadersUneven
     input_series:
@@ -665,8 +697,9 @@ tests:
           - exp_labels:
               severity: "info"
             exp_annotations:
-              summary: "Many partitions are led by another than their preferred replica"
-              description: "Usual after a restart of brokers. An election of preferred leaders evens it out."
+              summary: "Many partitions are not led by their preferred replica"
+              description: "This is normal after broker restarts. A preferred leader election corrects it."
+              runbook_url: "ops/docs/operations.md#moldauleadersuneven"
   - interval: 30s
     name: MoldauMetricsLeftOff
     input_series:
@@ -684,8 +717,9 @@ tests:
               instance: "a:9644"
               what: "groups"
             exp_annotations:
-              summary: "a:9644 has more groups than it tells"
-              description: "Raise `moldau.metrics.max.*`, if Prometheus can bear it."
+              summary: "a:9644 omits the metrics of some groups"
+              description: "Raise `moldau.metrics.max.*` if Prometheus can store the additional series."
+              runbook_url: "ops/docs/operations.md#moldaumetricsleftoff"
   - interval: 30s
     name: MoldauUncleanablePartitions
     input_series:
@@ -704,7 +738,8 @@ tests:
               directory: "/d"
             exp_annotations:
               summary: "a:9644 cannot compact logs in /d"
-              description: "They grow, and consumers read what should be gone. It tries again by itself; its log says which and why (`cannot be compacted`)."
+              description: "These logs grow and keep superseded records. The cleaner retries; the node log names the partition and the cause."
+              runbook_url: "ops/docs/operations.md#moldauuncleanablepartitions"
   - interval: 30s
     name: MoldauRetentionHeldByFuture
     input_series:
@@ -721,8 +756,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "Records with a time in the future keep old segments on a:9644"
-              description: "Retention by time waits until that time has come. The node's log names partition and file: delete the records, or lower `message.timestamp.after.max.ms`, and such times are not believed any more."
+              summary: "Records with future timestamps block retention on a:9644"
+              description: "Time-based retention waits for those timestamps. The node log names the partition and segment. Delete the records, or lower `message.timestamp.after.max.ms` so that such timestamps are ignored."
+              runbook_url: "ops/docs/operations.md#moldauretentionheldbyfuture"
   - interval: 30s
     name: MoldauDamagedFiles
     input_series:
@@ -739,8 +775,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 has damaged files of records"
-              description: "Readers do not get what is there. It is mended from another replica in sync, and tried again by itself; where none has the records (`moldau_log_damages_without_copy`) restore the file or let consumers go on behind it. The log of the node names the file (`A file is damaged`). Look at the disk."
+              summary: "a:9644 has corrupt log segments"
+              description: "Fetches of these offsets fail until the segment is repaired from an in-sync replica, which is automatic. The node log names the file. Check the disk."
+              runbook_url: "ops/docs/operations.md#moldaudamagedfiles"
   - interval: 30s
     name: MoldauCertificateExpires
     input_series:
@@ -761,7 +798,8 @@ tests:
               listener: "SSL"
             exp_annotations:
               summary: "The certificate of SSL on a:9644 expires within two weeks"
-              description: "Clients and other nodes refuse it from then on. Put a new one into the file that `ssl.keystore.location` names; the node takes it without a restart."
+              description: "Clients and other nodes will reject it. Replace the file that `ssl.keystore.location` names; the node reloads it without a restart."
+              runbook_url: "ops/docs/operations.md#moldaucertificateexpires"
   - interval: 30s
     name: MoldauCertificateRefused
     input_series:
@@ -782,7 +820,8 @@ tests:
               listener: "SSL"
             exp_annotations:
               summary: "a:9644 cannot use the new certificate of SSL"
-              description: "It goes on with the old one, until that expires. The node's log says what is wrong with the new one (`new certificates cannot be used`)."
+              description: "It keeps the old certificate until that expires. The node log says what is wrong with the new one."
+              runbook_url: "ops/docs/operations.md#moldaucertificaterefused"
   - interval: 30s
     name: MoldauAccessDenied
     input_series:
@@ -801,8 +840,9 @@ tests:
               severity: "warning"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 refuses requests all the time"
-              description: "Somebody keeps asking for what it has no right to: a client whose ACLs are missing, or one that tries doors. The logger `moldau.audit` names it; `moldau acls list` shows who may do what."
+              summary: "Authorization keeps failing on a:9644"
+              description: "A client lacks an ACL or is probing. The logger `moldau.audit` names the principal; `moldau acls list` shows the rules."
+              runbook_url: "ops/docs/operations.md#moldauaccessdenied"
   - interval: 30s
     name: MoldauForeignMetadata
     input_series:
@@ -824,6 +864,7 @@ tests:
             exp_annotations:
               summary: "a:9644 refuses metadata of another incarnation of the cluster"
               description: "The controllers lost their data and founded a new cluster. The node keeps its files. Restore the controllers' directories; do not empty the brokers. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauforeignmetadata"
   - interval: 30s
     name: MoldauStaleMetadata
     input_series:
@@ -845,6 +886,7 @@ tests:
             exp_annotations:
               summary: "a:9644 refuses metadata that is older than what it has seen"
               description: "The controllers were restored from an older copy. The node keeps its files. Start the controllers that have the newer metadata; do not empty the brokers. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaustalemetadata"
   - interval: 30s
     name: MoldauStrayLogs
     input_series:
@@ -865,7 +907,8 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 has set logs aside that the metadata does not know"
-              description: "They are kept in folders that end in -stray until a person removes them. Find out whether their topics should exist before you do. `/ready` has the details."
+              description: "They are kept in directories that end in -stray until you remove them. First check whether their topics should exist. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaustraylogs"
   - interval: 30s
     name: MoldauWaitingForController
     input_series:
@@ -887,6 +930,7 @@ tests:
             exp_annotations:
               summary: "a:9644 waits for metadata"
               description: "The broker has reached no active controller since its start. It deletes nothing meanwhile. Start a majority of the controllers. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauwaitingforcontroller"
   - interval: 30s
     name: MoldauForeignController
     input_series:
@@ -908,6 +952,7 @@ tests:
             exp_annotations:
               summary: "a:9644 knows a controller that belongs to another cluster"
               description: "That controller lost its disk and founded a cluster of its own, or the address is wrong. The other controllers are used. Stop it, and leave the others running. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauforeigncontroller"
   - interval: 30s
     name: MoldauVoterRecovering
     input_series:
@@ -929,6 +974,7 @@ tests:
             exp_annotations:
               summary: "a:9644 is a voter that lost its metadata log"
               description: "It does not vote until a leader has brought it up to date. Start the other controllers, and replace no further disk until it is ready. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauvoterrecovering"
   - interval: 30s
     name: MoldauQuorumNotFounded
     input_series:
@@ -950,6 +996,7 @@ tests:
             exp_annotations:
               summary: "a:9644 has no metadata and does not found a cluster"
               description: "A cluster may exist already. Start all controllers. Found a new one only if no controller or broker holds data. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauquorumnotfounded"
   - interval: 30s
     name: MoldauControllerWithoutQuorum
     input_series:
@@ -971,6 +1018,7 @@ tests:
             exp_annotations:
               summary: "a:9644 is a controller without a quorum"
               description: "It knows no leader. Start a majority of the voters with their directories, and check that they reach each other. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaucontrollerwithoutquorum"
   - interval: 30s
     name: MoldauVotersMismatch
     input_series:
@@ -992,6 +1040,7 @@ tests:
             exp_annotations:
               summary: "a:9644 disagrees with another controller about the voters"
               description: "Give all controllers the controller.quorum.voters that the cluster was founded with. Keep their directories. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauvotersmismatch"
   - interval: 30s
     name: MoldauMetadataDiskStalled
     input_series:
@@ -1013,6 +1062,7 @@ tests:
             exp_annotations:
               summary: "a:9644 cannot fsync the metadata log"
               description: "It confirms nothing until the disk responds. Check the disk; stop no other controller meanwhile. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaumetadatadiskstalled"
   - interval: 30s
     name: MoldauNoCompleteReplica
     input_series:
@@ -1034,6 +1084,7 @@ tests:
             exp_annotations:
               summary: "a:9644 elects no leader for partitions whose replicas may have lost records"
               description: "Start the other replicas: the longest log is elected when all have reported. An unclean election decides without them and may lose records. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaunocompletereplica"
   - interval: 30s
     name: MoldauCommittedRecordsAtRisk
     input_series:
@@ -1055,6 +1106,7 @@ tests:
             exp_annotations:
               summary: "a:9644 holds committed records that their leader lacks"
               description: "The leader has lost data. This broker keeps the records. Do not empty its directories. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaucommittedrecordsatrisk"
   - interval: 30s
     name: MoldauLostLogDirectory
     input_series:
@@ -1076,6 +1128,7 @@ tests:
             exp_annotations:
               summary: "a:9644 has restarted partitions empty, because their log directory is gone"
               description: "They have no other replica. If the disk is only not mounted, stop the broker now. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaulostlogdirectory"
   - interval: 30s
     name: MoldauDuplicateBroker
     input_series:
@@ -1097,6 +1150,7 @@ tests:
             exp_annotations:
               summary: "a:9644 has seen two processes with one node id"
               description: "One runs on a copy of the other's directory. Stop the copy, and give a new broker an empty directory and a node.id of its own. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauduplicatebroker"
   - interval: 30s
     name: MoldauBrokerListenerUnreachable
     input_series:
@@ -1116,8 +1170,9 @@ tests:
               kind: "broker_listener_unreachable"
               instance: "a:9644"
             exp_annotations:
-              summary: "a:9644 cannot connect to a living broker"
+              summary: "a:9644 cannot connect to a running broker"
               description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
   - interval: 30s
     name: MoldauUnreadableSetting
     input_series:
@@ -1139,3 +1194,4 @@ tests:
             exp_annotations:
               summary: "a:9644 ignores a stored setting that it cannot read"
               description: "Set a valid value or delete the setting. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldauunreadablesetting"
