@@ -20,31 +20,28 @@ final class NodeCatalog {
             "node_id",
             "cluster_id",
             "roles");
-    static final MetricDefinition NODE_READY =
-            gauge("moldau_node_ready", "1 while the node serves: what `/ready` says.");
+    static final MetricDefinition NODE_READY = gauge("moldau_node_ready", "1 while `/ready` returns 200.");
     static final MetricDefinition HAZARDS = gauge(
             "moldau_hazards",
             "Conditions that put data at risk or need an operator, by kind ([safety.md](safety.md#hazards)). `/ready` has the cause and the remedy of each.",
             "kind");
     static final MetricDefinition BROKER_STATE = gauge(
             "kafka_server_kafkaserver_brokerstate",
-            "1 while the node starts, 2 while it checks logs after a crash, 3 while it serves, 6 while it stops; as in"
-                    + " Kafka, which knows more states.");
-    static final MetricDefinition SCRAPE_SECONDS = gauge(
-            "moldau_scrape_seconds", "How long the scrape before this one took to collect, without writing it out.");
+            "Broker state as in Kafka: 1 starting, 2 recovering logs, 3 running, 6 shutting down.");
+    static final MetricDefinition SCRAPE_SECONDS =
+            gauge("moldau_scrape_seconds", "Collection time of the previous scrape, without sending it.");
     static final MetricDefinition LEFT_OFF = gauge(
             "moldau_metrics_left_off",
             "How many partitions, topics, groups, group_partitions, share_partitions or quotas have no metrics of their"
                     + " own, since the limits `moldau.metrics.max.*` are reached.",
             "what");
 
-    static final MetricDefinition NODE_TIME = gauge(
-            "moldau_node_time_seconds",
-            "The node's clock, in seconds since 1970, at the scrape: nodes that differ have clocks that differ.");
+    static final MetricDefinition NODE_TIME =
+            gauge("moldau_node_time_seconds", "The node's Unix time at the scrape, for detecting clock skew.");
     static final MetricDefinition LISTENER_REACHED = gauge(
             "moldau_advertised_listener_reached",
-            "1 if the node found itself at the address it tells clients, 0 if clients will fail there; asked once,"
-                    + " after the start. The node's log says why.",
+            "1 if the node reached itself at its advertised listener, 0 if clients will fail there."
+                    + " Checked once after the start; the node log has the cause.",
             LISTENER);
 
     static final Area NODE_AREA = Area.of(
@@ -60,7 +57,7 @@ final class NodeCatalog {
 
     // ---- the process, under the names that Prometheus' client libraries use
 
-    static final MetricDefinition OPEN_FILES = gauge("process_open_fds", "File descriptors it has.");
+    static final MetricDefinition OPEN_FILES = gauge("process_open_fds", "Open file descriptors.");
     static final MetricDefinition MAX_FILES =
             gauge("process_max_fds", "File descriptors the process may have (`ulimit -n`).");
     static final MetricDefinition DESCRIPTORS_USED = gauge(
@@ -69,7 +66,7 @@ final class NodeCatalog {
             "use");
     static final MetricDefinition DESCRIPTORS_LIMIT = gauge(
             "moldau_file_descriptors_limit",
-            "How many each use may have. Segments get what clients' connections leave.",
+            "Limit of file descriptors for each use. Segments get what client connections leave.",
             "use");
     static final MetricDefinition DESCRIPTORS_REFUSED = counter(
             "moldau_file_descriptors_refused_total",
@@ -78,23 +75,22 @@ final class NodeCatalog {
     static final MetricDefinition IDLE_FILES_CLOSED =
             counter("moldau_log_files_closed_total", "Idle segment and index files closed to free their descriptors.");
     static final MetricDefinition IDLE_FILES_REOPENED =
-            counter("moldau_log_files_reopened_total", "Such files that were needed again.");
+            counter("moldau_log_files_reopened_total", "Closed segment and index files that were reopened.");
     static final MetricDefinition CPU_SECONDS = counter("process_cpu_seconds_total", "Processor time of the process.");
     static final MetricDefinition RESIDENT =
-            gauge("process_resident_memory_bytes", "Memory of the machine it takes up; where Linux tells.");
+            gauge("process_resident_memory_bytes", "Resident memory of the process, on Linux.");
     static final MetricDefinition DISK_READ =
             gauge("kafka_server_kafkaserver_linux_disk_read_bytes", "Bytes the process had read from disks.");
     static final MetricDefinition DISK_WRITTEN =
             gauge("kafka_server_kafkaserver_linux_disk_write_bytes", "Bytes the process had written to disks.");
     static final MetricDefinition ALLOCATED = counter(
-            "moldau_allocated_bytes_total",
-            "Bytes of heap that all threads together have asked for, also those that have ended.");
+            "moldau_allocated_bytes_total", "Heap bytes allocated by all threads, including those that have ended.");
     static final MetricDefinition THREADS = gauge("jvm_threads_current", "Threads.");
     static final MetricDefinition COLLECTIONS =
             summary("jvm_gc_collection_seconds", "Garbage collections since the start, by collector.", "gc");
 
     static final Area PROCESS_AREA = Area.of(
-            "The process, as Prometheus' client libraries call it",
+            "The process, under Prometheus' standard names",
             OPEN_FILES,
             MAX_FILES,
             DESCRIPTORS_USED,

@@ -74,7 +74,7 @@ final class ProcessSource implements MetricSource {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("the system does not tell file={}", file, e);
+            LOG.debug("Process statistics are unavailable file={}", file, e);
         }
     }
 }

@@ -14,40 +14,36 @@ final class ReplicaCatalog {
     // ---- replicas
 
     static final MetricDefinition PARTITION_COUNT =
-            gauge("kafka_server_replicamanager_partitioncount", "Replicas on this node in working order.");
+            gauge("kafka_server_replicamanager_partitioncount", "Online replicas on this node.");
     static final MetricDefinition LEADER_COUNT =
             gauge("kafka_server_replicamanager_leadercount", "Partitions this node leads.");
     static final MetricDefinition UNDER_REPLICATED = gauge(
-            "kafka_server_replicamanager_underreplicatedpartitions",
-            "Partitions this node leads with fewer replicas in sync than they have.");
+            "kafka_server_replicamanager_underreplicatedpartitions", "Under-replicated partitions this node leads.");
     static final MetricDefinition UNDER_MIN_ISR = gauge(
             "kafka_server_replicamanager_underminisrpartitioncount",
-            "Partitions this node leads with fewer replicas in sync than `min.insync.replicas`: acks=all fails.");
+            "Partitions this node leads whose ISR is below `min.insync.replicas`: acks=all fails.");
     static final MetricDefinition AT_MIN_ISR = gauge(
             "kafka_server_replicamanager_atminisrpartitioncount",
-            "Partitions this node leads with just `min.insync.replicas` in sync: none more may go.");
+            "Partitions this node leads whose ISR is exactly `min.insync.replicas`.");
     static final MetricDefinition OFFLINE_REPLICAS =
-            gauge("kafka_server_replicamanager_offlinereplicacount", "Replicas on this node whose disk failed.");
+            gauge("kafka_server_replicamanager_offlinereplicacount", "Offline replicas on this node.");
     static final MetricDefinition PRODUCER_IDS = gauge(
             "kafka_server_replicamanager_produceridcount",
-            "Idempotent and transactional producers that the logs of this node remember.");
-    static final MetricDefinition OPEN_TRANSACTIONS = gauge(
-            "moldau_log_open_transactions", "Transactions that are open in partitions of this node, each for itself.");
+            "Idempotent and transactional producer states on this node.");
+    static final MetricDefinition OPEN_TRANSACTIONS =
+            gauge("moldau_log_open_transactions", "Open transactions on this node, counted for each partition.");
     static final MetricDefinition REASSIGNING = gauge(
-            "kafka_server_replicamanager_reassigningpartitions", "Partitions this node leads that are being moved.");
-    static final MetricDefinition ISR_SHRINKS = counter(
-            "kafka_server_replicamanager_isrshrinks_total",
-            "How often a replica left the in-sync replicas of a partition this node leads.");
-    static final MetricDefinition ISR_EXPANDS = counter(
-            "kafka_server_replicamanager_isrexpands_total",
-            "How often a replica joined the in-sync replicas of a partition this node leads.");
+            "kafka_server_replicamanager_reassigningpartitions",
+            "Partitions this node leads that are being reassigned.");
+    static final MetricDefinition ISR_SHRINKS =
+            counter("kafka_server_replicamanager_isrshrinks_total", "ISR shrinks of partitions this node leads.");
+    static final MetricDefinition ISR_EXPANDS =
+            counter("kafka_server_replicamanager_isrexpands_total", "ISR expansions of partitions this node leads.");
     static final MetricDefinition LEADER_CHANGES = counter(
-            "moldau_partition_leader_changes_total",
-            "How often a partition with a replica on this node got another leader, or none.");
+            "moldau_partition_leader_changes_total", "Leader changes of partitions with a replica on this node.");
     static final MetricDefinition UNCLEAN_ELECTIONS = counter(
             "kafka_controller_controllerstats_uncleanleaderelections_total",
-            "How often this node came to lead a partition though it was neither in sync nor known to have all that was "
-                    + "committed: records may be lost.");
+            "Unclean leader elections that this node won: records may be lost.");
     static final MetricDefinition LEADER_THROTTLED = gauge(
             "kafka_server_leaderreplication_byte_rate",
             "Bytes a second that this node sends for throttled replicas (KIP-73).");
@@ -60,14 +56,13 @@ final class ReplicaCatalog {
             "side");
     static final MetricDefinition THROTTLE_WAITS = counter(
             "moldau_replication_throttled_total",
-            "How often copying of a throttled replica had to wait, as its `leader` or as its `follower`.",
+            "Times that a throttled replica had to wait, as `leader` or as `follower`.",
             "side");
     static final MetricDefinition TOPIC_PARTITIONS =
-            gauge("kafka_topic_partitions", "Partitions of a topic; told by the leader of its partition 0.", TOPIC);
+            gauge("kafka_topic_partitions", "Partitions of a topic. Reported by the leader of partition 0.", TOPIC);
     static final MetricDefinition CURRENT_OFFSET = gauge(
             "kafka_topic_partition_current_offset",
-            "The high watermark: the offset the next committed record gets. As all of `kafka_topic_partition_*`, told"
-                    + " by the leader.",
+            "The high watermark. Like all of `kafka_topic_partition_*`, reported by the leader.",
             TOPIC,
             PARTITION);
     static final MetricDefinition OLDEST_OFFSET =
@@ -130,22 +125,22 @@ final class ReplicaCatalog {
             gauge("kafka_brokers", "Brokers that are registered and not fenced, as this node knows.");
     static final MetricDefinition BROKER_INFO = gauge(
             "kafka_broker_info",
-            "Always 1; a registered broker and the first address it tells clients. Every node tells all of them.",
+            "Always 1; a registered broker and its first advertised listener. Every node reports all" + " brokers.",
             "id",
             "address");
     static final MetricDefinition METADATA_LAG = gauge(
             "moldau_metadata_lag",
-            "Entries of the metadata log that a controller had when it answered last, and this node has not yet.");
+            "Entries by which this node lagged behind the metadata log at the controller's last response.");
     static final MetricDefinition METADATA_SILENCE = gauge(
             "moldau_metadata_silence_seconds",
-            "Since when no controller has answered this node's fetch of metadata; with nothing new one answers within "
-                    + "ten seconds.");
+            "Time since the last response to this node's metadata fetch. An idle controller responds"
+                    + " within ten seconds.");
     static final MetricDefinition METADATA_OFFSET = gauge(
             "kafka_server_brokermetadatametrics_last_applied_record_offset",
-            "Up to where this node knows the metadata log. A node that stays behind the others is cut off from it.");
+            "Last applied offset of the metadata log.");
     static final MetricDefinition METADATA_TIMESTAMP = gauge(
             "kafka_server_brokermetadatametrics_last_applied_record_timestamp",
-            "When the controller wrote the last of it, in milliseconds since 1970.");
+            "Timestamp of the last applied metadata record, in Unix milliseconds.");
     static final MetricDefinition FINALIZED_LEVEL =
             gauge("moldau_version_finalized_level", "The cluster's level of moldau.version, as this node knows it.");
     static final MetricDefinition SUPPORTED_LEVEL = gauge(
@@ -157,11 +152,11 @@ final class ReplicaCatalog {
             "1 on the active controller, 0 on other controllers.");
     static final MetricDefinition OFFLINE_PARTITIONS = gauge(
             "kafka_controller_kafkacontroller_offlinepartitionscount",
-            "Partitions of the cluster without a leader. As the next ones told by every controller: take the maximum,"
-                    + " not the sum.");
+            "Partitions without a leader. Every controller reports the cluster-wide counts: take the"
+                    + " maximum, not the sum.");
     static final MetricDefinition IMBALANCE = gauge(
             "kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
-            "Partitions that another than their preferred replica leads.");
+            "Partitions that are not led by their preferred replica.");
     static final MetricDefinition GLOBAL_TOPICS =
             gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics of the cluster.");
     static final MetricDefinition GLOBAL_PARTITIONS =

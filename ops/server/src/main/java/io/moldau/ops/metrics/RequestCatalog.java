@@ -19,25 +19,26 @@ final class RequestCatalog {
 
     static final MetricDefinition REQUESTS = counter(
             "kafka_network_requestmetrics_requests_total",
-            "Requests answered, by API and version.",
+            "Completed requests, by API and version.",
             REQUEST,
             "version");
     static final MetricDefinition REQUEST_ERRORS = counter(
             "kafka_network_requestmetrics_errors_total",
-            "Error codes in answers, by API and code; an answer with ten failed partitions counts ten. NONE is not "
-                    + "counted.",
+            "Error codes in responses, by API and code; a response with ten failed partitions counts ten."
+                    + " NONE is not counted.",
             REQUEST,
             "error");
     static final MetricDefinition REQUEST_SECONDS = histogram(
             "moldau_request_duration_seconds",
-            "From the last byte of a request to its answer. Phase `handle`: until the handler had answered or left it"
-                    + " to later; `wait`: until that later answer (a long poll, acks=all); `send`: until it was its turn"
-                    + " on the connection and it was written; `total`: all three.",
+            "Time from the last byte of a request to its response. Phase `handle`: in the handler;"
+                    + " `wait`: for a delayed response (a long poll, acks=all); `send`: in the connection's queue"
+                    + " and being written; `total`: all three.",
             REQUEST,
             "phase");
     static final MetricDefinition REQUEST_BYTES =
             counter("moldau_request_bytes_total", "Size of requests, without their length field.", REQUEST);
-    static final MetricDefinition RESPONSE_BYTES = counter("moldau_response_bytes_total", "Size of answers.", REQUEST);
+    static final MetricDefinition RESPONSE_BYTES =
+            counter("moldau_response_bytes_total", "Size of responses.", REQUEST);
 
     static final Area REQUEST_AREA =
             Area.of("Requests", REQUESTS, REQUEST_ERRORS, REQUEST_SECONDS, REQUEST_BYTES, RESPONSE_BYTES);
@@ -46,41 +47,34 @@ final class RequestCatalog {
 
     static final MetricDefinition PRODUCE_BYTE_RATE = gauge(
             "kafka_server_produce_byte_rate",
-            "Bytes a second of Produce requests that count against a `producer_byte_rate`. Here and below `user` or "
-                    + "`client_id` is empty if the quota does not go by it.",
+            "Produce bytes per second that count against a `producer_byte_rate`. In all quota metrics,"
+                    + " `user` or `client_id` is empty if the quota does not depend on it.",
             USER,
             CLIENT_ID);
     static final MetricDefinition PRODUCE_THROTTLE_TIME = gauge(
-            "kafka_server_produce_throttle_time",
-            "Milliseconds until those who share the quota may send more; 0 while it is not used up.",
-            USER,
-            CLIENT_ID);
+            "kafka_server_produce_throttle_time", "Produce throttle time in ms; 0 within the quota.", USER, CLIENT_ID);
     static final MetricDefinition FETCH_BYTE_RATE = gauge(
             "kafka_server_fetch_byte_rate",
             "Bytes a second of Fetch responses that count against a `consumer_byte_rate`.",
             USER,
             CLIENT_ID);
-    static final MetricDefinition FETCH_THROTTLE_TIME =
-            gauge("kafka_server_fetch_throttle_time", "The same wait for more records.", USER, CLIENT_ID);
+    static final MetricDefinition FETCH_THROTTLE_TIME = gauge(
+            "kafka_server_fetch_throttle_time", "Fetch throttle time in ms; 0 within the quota.", USER, CLIENT_ID);
     static final MetricDefinition REQUEST_TIME = gauge(
             "kafka_server_request_request_time",
             "Time of one thread spent on requests that count against a `request_percentage`, in percent.",
             USER,
             CLIENT_ID);
-    static final MetricDefinition REQUEST_THROTTLE_TIME =
-            gauge("kafka_server_request_throttle_time", "The same wait for any request.", USER, CLIENT_ID);
-    static final MetricDefinition QUOTA_LIMIT = gauge(
-            "moldau_client_quota_limit", "What the quota allows, bytes a second or percent.", "quota", USER, CLIENT_ID);
-    static final MetricDefinition QUOTA_THROTTLED = counter(
-            "moldau_client_throttled_total",
-            "How often a client was told to wait because the quota is used up.",
-            "quota",
-            USER,
-            CLIENT_ID);
-    static final MetricDefinition QUOTA_THROTTLED_SECONDS = counter(
-            "moldau_client_throttled_seconds_total", "For how long, all waits together.", "quota", USER, CLIENT_ID);
+    static final MetricDefinition REQUEST_THROTTLE_TIME = gauge(
+            "kafka_server_request_throttle_time", "Request throttle time in ms; 0 within the quota.", USER, CLIENT_ID);
+    static final MetricDefinition QUOTA_LIMIT =
+            gauge("moldau_client_quota_limit", "The quota, in bytes per second or percent.", "quota", USER, CLIENT_ID);
+    static final MetricDefinition QUOTA_THROTTLED =
+            counter("moldau_client_throttled_total", "Throttled responses.", "quota", USER, CLIENT_ID);
+    static final MetricDefinition QUOTA_THROTTLED_SECONDS =
+            counter("moldau_client_throttled_seconds_total", "Total throttle time.", "quota", USER, CLIENT_ID);
     static final MetricDefinition QUOTAS_EXCEEDED =
-            gauge("moldau_client_quotas_exceeded", "Quotas that are used up now.");
+            gauge("moldau_client_quotas_exceeded", "Quotas that are exceeded now.");
 
     static final Area QUOTA_AREA = Area.of(
             "Quotas",
@@ -101,12 +95,12 @@ final class RequestCatalog {
             gauge("kafka_server_socket_server_metrics_connection_count", "Open connections.", LISTENER);
     static final MetricDefinition CONNECTIONS_OPENED =
             counter("kafka_server_socket_server_metrics_connection_creation_total", "Connections accepted.", LISTENER);
-    static final MetricDefinition CONNECTIONS_CLOSED = counter(
-            "kafka_server_socket_server_metrics_connection_close_total", "Of these, those that ended.", LISTENER);
+    static final MetricDefinition CONNECTIONS_CLOSED =
+            counter("kafka_server_socket_server_metrics_connection_close_total", "Closed connections.", LISTENER);
     static final MetricDefinition SESSIONS_ENDED = counter(
             "kafka_server_socket_server_metrics_expired_connections_killed_count_total",
-            "Connections closed because their session had ended: not logged in again in time, or the user or token is"
-                    + " gone.",
+            "Connections closed because their SASL session expired without reauthentication, or their"
+                    + " user or token was deleted.",
             LISTENER);
     static final MetricDefinition CONNECTIONS_DROPPED = counter(
             "moldau_connections_dropped_total",
@@ -116,8 +110,8 @@ final class RequestCatalog {
             "cause");
     static final MetricDefinition READING_PAUSED = gauge(
             "moldau_connections_reading_paused",
-            "Connections that are not read from now: too many open requests, too much unsent, no request memory"
-                    + " left, or a quota that is used up.",
+            "Muted connections: too many requests in flight, too many unsent bytes, no request memory, or"
+                    + " an exceeded quota.",
             LISTENER);
     static final MetricDefinition READING_PAUSES =
             counter("moldau_connections_reading_pauses_total", "How often reading was paused.", LISTENER);
@@ -142,16 +136,15 @@ final class RequestCatalog {
             "Producer states, sessions and connections that were evicted to free the share.",
             "share");
     static final MetricDefinition UNSENT =
-            gauge("moldau_unsent_response_bytes", "Bytes of answers that peers have not taken yet.");
+            gauge("moldau_unsent_response_bytes", "Bytes of responses that peers have not read yet.");
     static final MetricDefinition NETTY_POOLED =
             gauge("moldau_netty_pooled_memory_bytes", "Direct memory that the buffer pool has taken.");
     static final MetricDefinition NETTY_DIRECT =
             gauge("moldau_netty_direct_memory_bytes", "Direct memory in use by Netty, the pool's included.");
     static final MetricDefinition FETCH_SESSIONS = gauge(
             "kafka_server_fetchsessioncache_numincrementalfetchsessions", "Fetch sessions of clients and followers.");
-    static final MetricDefinition FETCH_SESSION_EVICTIONS = counter(
-            "kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total",
-            "Fetch sessions that lost their place to another.");
+    static final MetricDefinition FETCH_SESSION_EVICTIONS =
+            counter("kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total", "Evicted fetch sessions.");
     static final MetricDefinition PRODUCE_WAITS = gauge(
             "kafka_server_delayedoperationpurgatory_purgatorysize",
             "Requests that wait; `Produce` for in-sync replicas, in partitions; `Verification` for the transaction "
@@ -194,14 +187,15 @@ final class RequestCatalog {
             "transactional_id",
             "client_rack");
     static final MetricDefinition CLIENTS_TOLD =
-            gauge("moldau_client_metrics_clients", "Clients whose metrics are told here.");
-    static final MetricDefinition CLIENT_SERIES = gauge("moldau_client_metrics_series", "How many series these have.");
+            gauge("moldau_client_metrics_clients", "Clients whose pushed metrics this node exports.");
+    static final MetricDefinition CLIENT_SERIES =
+            gauge("moldau_client_metrics_series", "Series of pushed client metrics.");
     static final MetricDefinition CLIENT_LEFT_OFF = counter(
             "moldau_client_metrics_left_off_total",
-            "What clients pushed and nobody is told, counted at each push: `clients`, pushes of those above"
-                    + " `moldau.metrics.max.clients`; `series` above `moldau.metrics.max.client.series`, or above a tenth"
-                    + " of it for one client; `length`, series of more than 1024 characters; `kind`, histograms, and sums"
-                    + " that are not cumulative.",
+            "Pushed metrics that were dropped, counted at each push: `clients`, pushes of clients beyond"
+                    + " `moldau.metrics.max.clients`; `series` beyond `moldau.metrics.max.client.series`, or beyond"
+                    + " a tenth of it for one client; `length`, series of more than 1024 characters; `kind`,"
+                    + " histograms and sums that are not cumulative.",
             "what");
 
     static final Area CLIENT_AREA =

@@ -12,50 +12,48 @@ final class ShareCatalog {
 
     static final MetricDefinition SHARE_SESSIONS =
             gauge("kafka_server_sharesessioncache_sharesessionscount", "Share sessions of members with this node.");
-    static final MetricDefinition SHARE_SESSION_EVICTIONS = counter(
-            "kafka_server_sharesessioncache_sharesessionevictions_total",
-            "Share sessions that lost their place to another.");
+    static final MetricDefinition SHARE_SESSION_EVICTIONS =
+            counter("kafka_server_sharesessioncache_sharesessionevictions_total", "Evicted share sessions.");
     static final MetricDefinition SHARE_PARTITIONS = gauge(
             "moldau_share_partitions",
             "Partitions this node leads for share groups; one that several groups read counts for each.");
     static final MetricDefinition SHARE_IN_FLIGHT = gauge(
             "moldau_share_records_in_flight",
-            "Records of these partitions from the first a group is not done with to the last it was given.");
+            "In-flight records of all share partitions: from the start offset to the last acquired" + " record.");
     static final MetricDefinition SHARE_DELIVERED = counter(
-            "moldau_share_records_delivered_total",
-            "Records given to members; one that is delivered again counts again.");
+            "moldau_share_records_delivered_total", "Records delivered to share consumers, including redeliveries.");
     static final MetricDefinition SHARE_ACKNOWLEDGED = counter(
             "kafka_server_sharegroupmetrics_recordacknowledgements_total",
-            "Records that members have acknowledged, by what they said.",
+            "Acknowledged records, by acknowledgement type.",
             "ackType");
-    static final MetricDefinition SHARE_TIMED_OUT = counter(
-            "moldau_share_records_timed_out_total", "Records whose lock ran out before they were acknowledged.");
-    static final MetricDefinition SHARE_EXHAUSTED = counter(
-            "moldau_share_records_exhausted_total",
-            "Records that came back from their last allowed delivery, and are not delivered again.");
+    static final MetricDefinition SHARE_TIMED_OUT =
+            counter("moldau_share_records_timed_out_total", "Records whose acquisition lock expired.");
+    static final MetricDefinition SHARE_EXHAUSTED =
+            counter("moldau_share_records_exhausted_total", "Records archived after reaching the delivery limit.");
     static final MetricDefinition SHARE_SESSION_PARTITIONS = gauge(
             "kafka_server_sharesessioncache_sharepartitionscount",
             "Partitions that all share sessions together fetch.");
     static final MetricDefinition SHARE_LETTERS =
-            counter("moldau_share_dead_letters_total", "Dead letters that were written.");
+            counter("moldau_share_dead_letters_total", "Records written to dead-letter topics.");
     static final MetricDefinition SHARE_LETTERS_LOST = counter(
             "moldau_share_dead_letters_lost_total",
-            "Records given up without the dead letter that their group asks for; the log says why.");
+            "Records archived without the write to the dead-letter topic that their group asks for; the"
+                    + " node log has the cause.");
     static final MetricDefinition SHARE_PARTITION_IN_FLIGHT = gauge(
             "kafka_server_sharepartitionmetrics_inflightmessagecount",
-            "Records of a partition from the first a group is not done with to the last it was given.",
+            "In-flight records of a share partition: from the start offset to the last acquired record.",
             "group",
             "topic",
             "partition");
     static final MetricDefinition SHARE_PARTITION_RUNS = gauge(
             "kafka_server_sharepartitionmetrics_inflightbatchcount",
-            "Runs of these records that the group has treated alike.",
+            "Ranges of in-flight records that have the same state.",
             "group",
             "topic",
             "partition");
     static final MetricDefinition SHARE_PARTITION_TIMED_OUT = counter(
             "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
-            "Records of a partition whose lock ran out, since this node loaded the group's state.",
+            "Records of a share partition whose acquisition lock expired since this node loaded it.",
             "group",
             "topic",
             "partition");
@@ -83,7 +81,7 @@ final class ShareCatalog {
             gauge("moldau_share_states", "Partitions of share groups whose state this node coordinates.");
     static final MetricDefinition SHARE_STATE_QUESTIONS = gauge(
             "moldau_share_state_questions_open",
-            "Partitions that this node has asked a share coordinator about and has no answer yet.");
+            "Share partitions that wait for a response from the share coordinator.");
 
     static final Area SHARE_COORDINATOR_AREA = Area.of("Share coordinators", SHARE_STATES, SHARE_STATE_QUESTIONS);
 

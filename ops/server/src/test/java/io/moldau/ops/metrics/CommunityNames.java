@@ -116,10 +116,10 @@ final class CommunityNames {
                                             other(
                                                     "kafka_server_raftchannelmetrics_response_total",
                                                     "kafka_network_requestmetrics_requests_total",
-                                                    "every request that is counted is answered"),
+                                                    "every counted request gets a response"),
                                             none(
                                                     "kafka_server_raftmetrics_current_vote",
-                                                    "Ratis does not tell whom it voted for"),
+                                                    "Ratis does not expose its vote"),
                                             none("kafka_network_socketserver_networkprocessoravgidle_percent", NO_POOL),
                                             none(
                                                     "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
@@ -218,7 +218,7 @@ final class CommunityNames {
                                             other(
                                                     "kafka_network_requestmetrics_responsesendtimems",
                                                     "moldau_request_duration_seconds_bucket",
-                                                    "phase `send`, which is also the wait for earlier answers "
+                                                    "phase `send`, which is also the wait for earlier responses "
                                                             + "(`responsequeuetimems`)"),
                                             none(
                                                     "kafka_network_requestmetrics_requestqueuetimems",

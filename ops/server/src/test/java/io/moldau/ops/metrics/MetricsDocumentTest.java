@@ -56,7 +56,7 @@ class MetricsDocumentTest {
 
             Generated from the definitions in `io.moldau.ops.metrics`; do not edit.
 
-            Each node tells its own at `/metrics` of its admin listener (`admin.listener`), in Prometheus' text
+            Each node exports its own at `/metrics` of its admin listener (`admin.listener`), in Prometheus' text
             format; there is no agent to install. Names are those of the usual JMX exporter rules for Apache Kafka and
             of `kafka_exporter` where there is an equivalent, so that existing dashboards find them; what has
             none begins with `moldau_`. `dashboards` holds dashboards for Grafana and alert rules for Prometheus that
@@ -64,10 +64,10 @@ class MetricsDocumentTest {
 
             How many series there are is bounded: `moldau.metrics.max.partitions`, `moldau.metrics.max.topics`,
             `moldau.metrics.max.groups`, `moldau.metrics.max.group.partitions` and `moldau.metrics.max.quotas` say how
-            many partitions, topics, groups and quotas are told one by one; 0 turns them off. What is left off is counted in `moldau_metrics_left_off`.
+            many partitions, topics, groups and quotas are exported individually; 0 turns them off. What is omitted is counted in `moldau_metrics_left_off`.
             [Metrics of clients](#metrics-of-clients) have limits of their own.
 
-            Counters begin at 0 when the process starts. A metric without anything to tell is absent: there is no
+            Counters begin at 0 when the process starts. A metric without a value is absent: there is no
             `kafka_network_requestmetrics_errors_total` before the first error. Histograms have `_bucket`, `_sum` and
             `_count`, summaries the last two.
 
@@ -94,7 +94,7 @@ class MetricsDocumentTest {
             moldau configs set clients apps metrics=org.apache.kafka.producer. interval.ms=60000 match=client_id=app-.*
             ```
 
-            The broker tells what it gets at its `/metrics`; Apache Kafka needs a plug-in for that. A name is the
+            The broker exports them at its `/metrics`; Apache Kafka needs a plug-in for that. A name is the
             client's own with `kafka_client_` in the place of `org.apache.kafka.` and `_` in the place of dots:
             `org.apache.kafka.producer.request.latency.avg` is `kafka_client_producer_request_latency_avg`. What only
             grows ends in `_total`. Each series has the labels `client_id` and `client_instance_id` and those the client
@@ -106,9 +106,9 @@ class MetricsDocumentTest {
               * on (client_instance_id) group_left (consumergroup, client_software_version) moldau_client_info
             ```
 
-            The user a client has logged in as is not told, since everybody who reaches the admin listener may read
+            A client's principal is not exported, since anyone who reaches the admin listener may read
             `/metrics`. A client is forgotten when it has not pushed for three intervals, at least two minutes, and two
-            minutes after it has ended. Clients change brokers now and then, so for such a time two nodes may tell the
+            minutes after it has ended. Clients change brokers now and then, so for such a time two nodes may export the
             same one.
 
             """);
@@ -118,8 +118,8 @@ class MetricsDocumentTest {
         text.append("""
             ## What other dashboards ask for
 
-            The names in the queries of dashboards and alert rules that most people have for Apache Kafka, and what
-            tells the same here.
+            The names in the queries of dashboards and alert rules that most people have for Apache Kafka, and their
+            equivalents here.
             """);
         for (CommunityNames.Source source : CommunityNames.ALL) {
             text.append("\n### ").append(source.title()).append("\n\n| asked for | here | |\n|---|---|---|\n");
