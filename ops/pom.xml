@@ -8,7 +8,7 @@
   </parent>
   <artifactId>ops</artifactId>
   <packaging>jar</packaging>
-  <description>The distribution in target/dist. Its jar is only a manifest; the code is in the sub-modules.</description>
+  <description>The distribution in target/dist. Its jar holds only a manifest and the commit; the code is in the sub-modules.</description>
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
@@ -55,6 +55,15 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/src/main/assembly/commit</executable>
+              <outputFile>${project.build.outputDirectory}/META-INF/moldau-commit</outputFile>
+            </configuration>
+          </execution>
           <!-- A training run of a node: what it loads is kept in a cache that makes every later start faster. -->
           <execution>
             <id>make-cache</id>

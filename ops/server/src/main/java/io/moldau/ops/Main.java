@@ -32,6 +32,7 @@ public final class Main {
         switch (command) {
             case "start" -> start(arguments.subList(1, arguments.size()));
             case "version" -> System.out.println("Moldau " + version());
+            case "--version" -> System.out.println("Moldau " + version() + " (commit " + BuildCommit.read() + ")");
             default -> refuse("Unknown command '" + command + "'; it is one of start, version.", WRONG_USE);
         }
     }
