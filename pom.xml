@@ -17,6 +17,7 @@
     <module>ops/cli</module>
     <module>ops/bench</module>
     <module>ops</module>
+    <module>ops/release</module>
     <module>ops/system-tests</module>
     <module>docker</module>
   </modules>
@@ -78,6 +79,10 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
     <japicmp.version>0.27.0</japicmp.version>
+    <!-- Of the projects in docker/tests/src/test/projects. -->
+    <junit6.version>6.1.3</junit6.version>
+    <spring.boot3.version>3.5.16</spring.boot3.version>
+    <spring.boot4.version>4.2.0</spring.boot4.version>
     <gson.version>2.13.2</gson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -158,6 +163,7 @@
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.3</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf.plugin.version}</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>

@@ -11,6 +11,7 @@
   <modules>
     <module>image</module>
     <module>junit</module>
+    <module>junit-standalone</module>
     <module>testcontainers</module>
     <module>tests</module>
   </modules>

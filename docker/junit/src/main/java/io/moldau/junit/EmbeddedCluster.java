@@ -1,24 +1,12 @@
 package io.moldau.junit;
 
-import io.moldau.broker.Node;
-import io.moldau.broker.NodeServices;
-import io.moldau.broker.config.NodeConfig;
-import io.moldau.common.Endpoint;
-import io.moldau.common.FaultHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One to several brokers in this process, on free ports of the loopback interface, with their data in a temporary
@@ -29,21 +17,14 @@ import java.util.stream.Stream;
 /// stop belong to one thread.
 public final class EmbeddedCluster implements AutoCloseable {
 
-    private static final Duration READY = Duration.ofSeconds(60);
     private static final int MOST_REPLICAS = 3;
-    private static final String CLIENTS = "PLAINTEXT";
-    private static final Executor THREADS =
-            task -> Thread.ofPlatform().name("moldau-embedded").daemon().start(task);
-
     private final Path folder;
-    private final Map<String, String> settings;
-    private final FaultHandler.Recording faults = new FaultHandler.Recording();
-    private final List<Node> nodes = new ArrayList<>();
+    private final StartedBrokers started;
     private boolean closed;
 
-    private EmbeddedCluster(Path folder, Map<String, String> settings) {
+    private EmbeddedCluster(Path folder, StartedBrokers started) {
         this.folder = folder;
-        this.settings = settings;
+        this.started = started;
     }
 
     /// One broker.
@@ -58,21 +39,24 @@ public final class EmbeddedCluster implements AutoCloseable {
     /// @throws RuntimeException as a node would refuse to start: a setting is unknown or wrong
     public static EmbeddedCluster start(int brokers, Map<String, String> settings) {
         if (brokers < 1) {
-            throw new IllegalArgumentException("A cluster of " + brokers + " brokers: there must be one at least.");
+            throw new IllegalArgumentException("A cluster needs at least one broker, not " + brokers + ".");
         }
         Map<String, String> all = new LinkedHashMap<>(defaults(brokers));
         all.putAll(settings);
-        EmbeddedCluster cluster;
+        Path folder;
         try {
-            cluster = new EmbeddedCluster(Files.createTempDirectory("moldau-test-"), all);
+            folder = Files.createTempDirectory("moldau-test-");
         } catch (IOException e) {
-            throw new UncheckedIOException("No folder for the data of a cluster can be made.", e);
+            throw new UncheckedIOException("Cannot create a temporary directory for the cluster's data.", e);
         }
         try {
-            cluster.startAll(brokers);
-            return cluster;
+            return new EmbeddedCluster(
+                    folder,
+                    IsolatedBrokers.areBundled()
+                            ? IsolatedBrokers.start(brokers, all, folder)
+                            : LocalBrokers.start(brokers, all, folder));
         } catch (RuntimeException e) {
-            cluster.close();
+            remove(folder);
             throw e;
         }
     }
@@ -90,69 +74,13 @@ public final class EmbeddedCluster implements AutoCloseable {
                 "0");
     }
 
-    private void startAll(int brokers) {
-        Node first = start(1, "broker,controller", CLIENTS + "://127.0.0.1:0,CONTROLLER://127.0.0.1:0", Map.of());
-        nodes.add(first);
-        Map<String, String> joining =
-                Map.of("controller.quorum.bootstrap.servers", address(listener(first, "CONTROLLER")));
-        List<CompletableFuture<Node>> others = Stream.iterate(2, id -> id + 1)
-                .limit(brokers - 1L)
-                .map(id -> CompletableFuture.supplyAsync(
-                        () -> start(id, "broker", CLIENTS + "://127.0.0.1:0", joining), THREADS))
-                .toList();
-        // All of them are waited for, so that none is left behind when one fails.
-        List<RuntimeException> failures = new ArrayList<>();
-        for (CompletableFuture<Node> other : others) {
-            try {
-                nodes.add(other.join());
-            } catch (CompletionException e) {
-                failures.add(e.getCause() instanceof RuntimeException cause ? cause : e);
-            }
-        }
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
-        try {
-            for (Node node : nodes) {
-                node.awaitReady(READY);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("The start of the cluster was interrupted.", e);
-        }
-    }
-
-    private Node start(int id, String roles, String listeners, Map<String, String> more) {
-        Map<String, String> own = new LinkedHashMap<>();
-        own.put("node.id", Integer.toString(id));
-        own.put("process.roles", roles);
-        own.put("listeners", listeners);
-        own.put("log.dirs", folder.resolve("node-" + id).toString());
-        own.putAll(more);
-        own.putAll(settings);
-        // A fault of a broker must not end the process that the tests are in.
-        return Node.start(NodeConfig.fromProperties(own), NodeServices.real().withFaults(faults));
-    }
-
-    private static Endpoint listener(Node node, String name) {
-        return node.listeners().stream()
-                .filter(listener -> listener.listenerName().equals(name))
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("node " + node.config().nodeId() + " has no " + name));
-    }
-
-    private static String address(Endpoint listener) {
-        return listener.host() + ":" + listener.port();
-    }
-
     /// What clients are given as `bootstrap.servers`: all brokers.
     public String bootstrapServers() {
-        return nodes.stream().map(node -> address(listener(node, CLIENTS))).collect(Collectors.joining(","));
+        return closed ? "" : String.join(",", started.addresses());
     }
 
     public int brokers() {
-        return nodes.size();
+        return closed ? 0 : started.addresses().size();
     }
 
     Path folder() {
@@ -168,25 +96,11 @@ public final class EmbeddedCluster implements AutoCloseable {
             return;
         }
         closed = true;
-        // Those that lead give up their partitions first, and ask the controller for it, so that one goes last.
-        stop(nodes.stream().skip(1).toList());
-        stop(nodes.stream().limit(1).toList());
-        nodes.clear();
-        remove(folder);
-        List<FaultHandler.Recording.Fault> found = faults.faults();
-        if (!found.isEmpty()) {
-            var failure = new IllegalStateException("A broker of the test's cluster had a fault of its own: "
-                    + found.getFirst().where());
-            found.forEach(fault -> failure.addSuppressed(fault.cause()));
-            throw failure;
+        try {
+            started.stop().run();
+        } finally {
+            remove(folder);
         }
-    }
-
-    private static void stop(List<Node> nodes) {
-        nodes.stream()
-                .map(node -> CompletableFuture.runAsync(node::close, THREADS))
-                .toList()
-                .forEach(CompletableFuture::join);
     }
 
     private static void remove(Path folder) {

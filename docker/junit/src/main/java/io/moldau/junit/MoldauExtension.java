@@ -2,6 +2,7 @@ package io.moldau.junit;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -11,11 +12,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /// Starts and stops the cluster of [MoldauCluster].
-final class MoldauExtension implements BeforeAllCallback, ParameterResolver {
+final class MoldauExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
 
     private static final Namespace SPACE = Namespace.create(MoldauExtension.class);
 
-    /// The store closes the cluster when the class is done.
     @Override
     public void beforeAll(ExtensionContext context) {
         AnnotationSupport.findAnnotation(context.getRequiredTestClass(), MoldauCluster.class)
@@ -23,6 +23,15 @@ final class MoldauExtension implements BeforeAllCallback, ParameterResolver {
                         .put(
                                 EmbeddedCluster.class,
                                 EmbeddedCluster.start(wanted.brokers(), settings(wanted.settings()))));
+    }
+
+    /// The store closes an `AutoCloseable` by itself only from JUnit 5.13 on.
+    @Override
+    public void afterAll(ExtensionContext context) {
+        EmbeddedCluster cluster = context.getStore(SPACE).remove(EmbeddedCluster.class, EmbeddedCluster.class);
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     private static Map<String, String> settings(String[] assignments) {

@@ -1,0 +1,1 @@
+../../../ops/dashboards/alerts.yml

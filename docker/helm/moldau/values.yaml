@@ -1,0 +1,74 @@
+image:
+  # docker/build --tag makes it; push it to a registry of yours.
+  repository: moldau
+  tag: dev
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+clusterDomain: cluster.local
+
+# Settings of all nodes, by Kafka's names. The chart sets node ids, roles, listeners, log.dirs and what tls and sasl need.
+config: {}
+
+controller:
+  # Further controllers become voters by themselves. Before you lower this, run `moldau quorum remove` for the last pods.
+  replicas: 3
+  config: {}
+  env: []
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  storage: {size: 4Gi, className: ""}
+  # How long a pod that is deleted waits for /safe-to-stop.
+  safeToStopSeconds: 120
+  podDisruptionBudget: true
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+broker:
+  # Before you lower this, move the partitions off the last pods. From three on, topics get three replicas and min.insync.replicas=2.
+  replicas: 3
+  config: {}
+  env: []
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  storage: {size: 20Gi, className: ""}
+  safeToStopSeconds: 240
+  podDisruptionBudget: true
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+tls:
+  # A secret with tls.crt, tls.key (PKCS#8) and ca.crt turns on TLS for clients and between nodes. The certificate needs the names
+  # NAME.NAMESPACE.svc.DOMAIN, *.NAME-broker.NAMESPACE.svc.DOMAIN and *.NAME-controller.NAMESPACE.svc.DOMAIN, and the usages
+  # server auth and client auth. Pods read it when they start.
+  secret: ""
+  # A key of that secret with both key and certificates, such as cert-manager's tls-combined.pem. A renewal then needs no restart.
+  combinedKey: ""
+  # Whether clients need a certificate: none, requested or required. Nodes always do.
+  clientAuth: none
+
+sasl:
+  # A secret with node-password and admin-password turns on authentication: SCRAM-SHA-512 for clients, whose first user is admin,
+  # and PLAIN between nodes. Use only letters, digits, '-', '_' and '.' in both.
+  secret: ""
+  # Whether users other than admin need ACLs.
+  authorizer: true
+
+admin:
+  # A secret with the key "token" opens the console and /api on port 9644 to its holders.
+  tokenSecret: ""
+
+# Both need the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+prometheusRule:
+  enabled: false
+  labels: {}

@@ -1,0 +1,52 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <id>archive</id>
+  <formats><format>tar.gz</format><format>dir</format></formats>
+  <fileSets>
+    <!-- Without the AOT cache, which fits only the JVM that made it. -->
+    <fileSet>
+      <directory>${project.basedir}/../target/dist/lib</directory><outputDirectory>lib</outputDirectory>
+      <includes><include>**/*.jar</include></includes>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/config</directory><outputDirectory>config</outputDirectory>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../dashboards</directory><outputDirectory>dashboards</outputDirectory>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- In the layout of the repository, so that the links between pages work. -->
+    <fileSet>
+      <directory>${project.basedir}/../..</directory><outputDirectory>docs</outputDirectory>
+      <includes>
+        <include>LICENSE</include>
+        <include>README.md</include>
+        <include>ARCHITECTURE.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>*/README.md</include>
+        <include>ops/docs/**</include>
+        <include>ops/dashboards/alerts.yml</include>
+        <include>ops/peer-suites/*.txt</include>
+        <include>ops/system-tests/src/test/resources/parity/*.txt</include>
+        <include>docker/helm/moldau/values.yaml</include>
+      </includes>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/licenses</directory><outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/licenses</directory><outputDirectory>licenses</outputDirectory>
+      <includes><include>*/**/*LICENSE*</include><include>*/**/NOTICE*</include></includes>
+      <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+  <files>
+    <file><source>${project.basedir}/../bin/moldau</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file><source>${project.basedir}/../../LICENSE</source><fileMode>0644</fileMode></file>
+    <file><source>src/assembly/README.txt</source><destName>README.md</destName><fileMode>0644</fileMode></file>
+  </files>
+</assembly>
