@@ -17,6 +17,9 @@
     <dependency><groupId>io.moldau</groupId><artifactId>wire-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-testcontainers</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <!-- Tested as files, so they stay off the class path. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-junit-standalone</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-release</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
@@ -29,7 +32,17 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><artifactId>maven-failsafe-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+          <systemPropertyVariables>
+            <moldau.version>${project.version}</moldau.version>
+            <moldau.maven.home>${maven.home}</moldau.maven.home>
+            <moldau.maven.repository>${settings.localRepository}</moldau.maven.repository>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -33,6 +33,20 @@
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- For ManualIT, which runs Kafka's tools and has no other use for them on its class path. -->
+          <execution>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <excludeGroupIds>io.moldau</excludeGroupIds>
+              <outputFile>${project.build.directory}/kafka-tools.classpath</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${moldau.test.forks}</forkCount>

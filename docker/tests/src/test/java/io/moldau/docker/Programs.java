@@ -3,6 +3,7 @@ package io.moldau.docker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,23 @@ final class Programs {
         return run(folder, environment, command, "");
     }
 
+    /// What the command prints. Fails the test if the command fails.
+    static String output(Path folder, String... command) throws IOException, InterruptedException {
+        Result result = run(folder, Map.of(), List.of(command));
+        if (result.status() != 0) {
+            throw new AssertionError(
+                    String.join(" ", command) + " exited with " + result.status() + ": " + result.output());
+        }
+        return result.output();
+    }
+
     static Result run(Path folder, Map<String, String> environment, List<String> command, String input)
+            throws IOException, InterruptedException {
+        return run(folder, environment, command, input, Duration.ofSeconds(SECONDS));
+    }
+
+    static Result run(
+            Path folder, Map<String, String> environment, List<String> command, String input, Duration timeout)
             throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
         builder.environment().putAll(environment);
@@ -52,7 +69,7 @@ final class Programs {
         try (var in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(input);
         }
-        process.onExit().orTimeout(SECONDS, TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly());
+        process.onExit().orTimeout(timeout.toSeconds(), TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly());
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Result(process.waitFor(), output);
     }
