@@ -63,6 +63,15 @@ final class ClientSettings {
                 settings.getOrDefault(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, ""));
     }
 
+    /// A new address replaces the old one of either kind, because a client takes brokers or controllers.
+    static void override(Map<String, String> settings, Map<String, String> changes) {
+        if (!address(changes).isEmpty()) {
+            settings.remove(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+            settings.remove(AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG);
+        }
+        settings.putAll(changes);
+    }
+
     /// In upper case; Kafka's client takes either.
     static String protocol(Map<?, ?> settings) {
         return Objects.toString(settings.get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG), "PLAINTEXT")

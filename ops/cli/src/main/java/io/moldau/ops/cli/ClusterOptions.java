@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.ops.text.PlainText;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -56,6 +57,8 @@ public final class ClusterOptions {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
+    private boolean profileNoted;
+
     public boolean json() {
         return json;
     }
@@ -76,38 +79,49 @@ public final class ClusterOptions {
         var properties = new Properties();
         Map<String, String> given = config == null ? Map.of() : ClientSettings.read(config);
         Map<String, String> settings = new HashMap<>(profile(given));
-        settings.putAll(given);
+        ClientSettings.override(settings, given);
+        if (controllers != null) {
+            ClientSettings.override(settings, Map.of(AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG, controllers));
+        } else if (servers != null) {
+            ClientSettings.override(settings, Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, servers));
+        } else if (!settings.containsKey(AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG)) {
+            settings.putIfAbsent(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, DEFAULT_SERVER);
+        }
         ClientSettings.check(settings);
         properties.putAll(settings);
         String timeoutMs = Long.toString(Math.max(1, seconds) * 1000L);
         properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
         properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs);
         properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, "false");
-        if (controllers != null) {
-            properties.put(AdminClientConfig.BOOTSTRAP_CONTROLLERS_CONFIG, controllers);
-            properties.remove(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
-        } else if (servers != null || !properties.containsKey(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)) {
-            properties.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, servers == null ? DEFAULT_SERVER : servers);
-        }
         return properties;
     }
 
     /// The settings of the profile that applies; none if no profile does.
     private Map<String, String> profile(Map<String, String> given) {
-        Machine machine = ((Tool) Objects.requireNonNull(command).root().userObject()).machine();
+        CommandSpec spec = Objects.requireNonNull(command);
+        Machine machine = ((Tool) spec.root().userObject()).machine();
         var profiles = new Profiles(machine);
-        String named = profile != null ? profile : machine.environment().getOrDefault(Profiles.VARIABLE, "");
-        if (profile != null || !named.isEmpty()) {
-            return profiles.read(named);
+        if (profile != null) {
+            return profiles.read(profile);
         }
-        String current = profiles.current();
-        if (current == null) {
+        String variable = machine.environment().getOrDefault(Profiles.VARIABLE, "");
+        String name = variable.isEmpty() ? profiles.current() : variable;
+        if (name == null) {
             return Map.of();
         }
-        Map<String, String> settings = profiles.read(current);
+        Map<String, String> settings = profiles.read(name);
+        String stored = ClientSettings.address(settings);
         String address = controllers != null ? controllers : servers != null ? servers : ClientSettings.address(given);
-        // Nobody has named the profile, so its credentials must not go to another cluster.
-        return address.isEmpty() || address.equals(ClientSettings.address(settings)) ? settings : Map.of();
+        if (!address.isEmpty()) {
+            // The command does not name the profile, so its credentials must not go to another cluster.
+            return address.equals(stored) ? settings : Map.of();
+        }
+        // The same command line means localhost without the profile, which may have been chosen long ago.
+        if (variable.isEmpty() && !profileNoted) {
+            profileNoted = true;
+            spec.commandLine().getErr().println(PlainText.line("using profile " + name + " at " + stored));
+        }
+        return settings;
     }
 
     /// The same cluster as arguments of another command.

@@ -44,7 +44,7 @@ final class DeleteRecordsCommand extends ClusterCommand {
                 names = "--before-time",
                 paramLabel = "TIME",
                 description =
-                        "Records before the first one that is not older: milliseconds since 1970, 2026-11-30T14:00:00Z, or -7d for a week ago.")
+                        "Records before the first one that is not older: milliseconds since 1970, 2026-11-30T14:00:00Z, or -7d for a week ago. It must not be in the future.")
         private @Nullable String time;
 
         @Option(names = "--all", description = "All records that exist now.")
@@ -80,6 +80,25 @@ final class DeleteRecordsCommand extends ClusterCommand {
         }
         if (limit.offset != null && limit.offset < 0) {
             throw new ToolException("--before-offset must not be negative.", "Use --all to delete all records.");
+        }
+        if (limit.time != null) {
+            checkTime(limit.time);
+        }
+    }
+
+    /// Both mistakes would select far more than was meant.
+    private void checkTime(String time) {
+        if (time.matches("-\\d+M")) {
+            throw new ToolException(
+                    "--before-time " + time + " could mean minutes or months. Nothing was deleted.",
+                    "Write minutes with a lower-case m, and months as days, such as -90d.");
+        }
+        long nowMs = context().time().milliseconds();
+        if (Given.timestamp(time, nowMs) > nowMs) {
+            throw new ToolException(
+                    "--before-time " + time + " is in the future; it is now " + Words.instant(nowMs)
+                            + ". Nothing was deleted.",
+                    "A number counts milliseconds, and a time without a zone is UTC. Use --all to delete all records.");
         }
     }
 

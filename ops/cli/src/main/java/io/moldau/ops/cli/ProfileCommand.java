@@ -100,11 +100,11 @@ final class ProfileCommand {
             Path file = profiles.file(name);
             Map<String, String> settings = new TreeMap<>(Files.exists(file) ? profiles.read(name) : Map.of());
             if (config != null) {
-                settings.putAll(ClientSettings.read(config));
+                ClientSettings.override(settings, ClientSettings.read(config));
             }
-            settings.putAll(properties);
+            ClientSettings.override(settings, properties);
             if (servers != null) {
-                settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, servers);
+                ClientSettings.override(settings, Map.of(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, servers));
             }
             unset.forEach(settings::remove);
             if (ClientSettings.address(settings).isEmpty()) {
@@ -137,8 +137,9 @@ final class ProfileCommand {
                 "Makes a profile the current one; without a name, none.",
                 "",
                 "A command takes the profile of --profile, else of the variable " + Profiles.VARIABLE + ", else the"
-                        + " current one. Its flags override the profile. The current profile is ignored when the"
-                        + " command names another address, so that its credentials never go to another cluster."
+                        + " current one. Its flags override the profile. Without --profile, the profile is ignored when"
+                        + " the command names another address, so that its credentials never go to another cluster. A"
+                        + " command that takes its address from the current profile says so on standard error."
             },
             footer = {"", "Examples:", "  moldau profile use prod", "  moldau profile use"})
     static final class Use extends Action {

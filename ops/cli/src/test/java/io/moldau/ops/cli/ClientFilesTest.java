@@ -63,6 +63,38 @@ class ClientFilesTest {
     }
 
     @Test
+    void theCurrentProfileIsNamedWhenItDecidesTheAddress() {
+        typed.machine.environment.put("XDG_CONFIG_HOME", folder.toString());
+        typed.run("profile set prod -b one:1 --use");
+
+        assertThat(typed.run("topics list")).isZero();
+        assertThat(typed.error()).containsOnlyOnce("using profile prod at one:1");
+        assertThat(typed.run("topics list -b one:1")).isZero();
+        assertThat(typed.error()).isEmpty();
+    }
+
+    @Test
+    void theCredentialsOfAnExportedProfileGoToNoOtherAddress() {
+        typed.machine.environment.put("XDG_CONFIG_HOME", folder.toString());
+        typed.run("profile set prod -b one:1 -X ssl.key.password=s");
+        typed.machine.environment.put("MOLDAU_PROFILE", "prod");
+
+        assertThat(clientOf("topics list")).containsKey("ssl.key.password");
+        assertThat(clientOf("topics list -b two:2")).doesNotContainKey("ssl.key.password");
+    }
+
+    @Test
+    void aProfileOfControllersNeverFallsBackToLocalhost() {
+        typed.machine.environment.put("XDG_CONFIG_HOME", folder.toString());
+        typed.run("profile set prod -X bootstrap.controllers=one:1");
+
+        assertThat(clientOf("topics list --profile prod")).doesNotContainKey("bootstrap.servers");
+        assertThat(clientOf("topics list --profile prod -b two:2")).doesNotContainKey("bootstrap.controllers");
+        typed.run("profile set prod -b two:2");
+        assertThat(clientOf("topics list --profile prod")).doesNotContainKey("bootstrap.controllers");
+    }
+
+    @Test
     void withoutAHomeOnlyStoringAProfileFails() {
         assertThat(typed.run("topics list")).isZero();
         assertThat(typed.run("profile set prod -b one:1")).isEqualTo(1);
@@ -98,6 +130,9 @@ class ClientFilesTest {
     void secretsAreHiddenByNameAndInUrls() {
         assertThat(Secrets.shown("sasl.oauthbearer.client.credentials.client.secret", "s"))
                 .isEqualTo("(hidden)");
+        assertThat(Secrets.shown("sasl.oauthbearer.assertion.private.key.passphrase", "s"))
+                .isEqualTo("(hidden)");
+        assertThat(Secrets.shown("username", "\"me\" password=\"s\";")).isEqualTo("(hidden)");
         assertThat(Secrets.shown("jwks.url", "https://me:s@host/keys?key=s"))
                 .isEqualTo("https://(hidden)@host/keys?(hidden)");
         assertThat(Secrets.shown("delegation.token.max.lifetime.ms", "5")).isEqualTo("5");

@@ -159,6 +159,9 @@ class TopicsCommandTest {
         "orders -p 0 --before-offset 16, past the end",
         "orders -p 0 --before-offset -1, negative",
         "orders -p 0 --all=false, No records are selected",
+        "orders -p 0 --before-time 999000000, in the future",
+        "orders -p 0 --before-time 2062-01-01, in the future",
+        "orders -p 0 --before-time -6M, minutes or months",
         "orders -p 4 --all, 0 to 3",
         "__consumer_offsets --all, internal"
     })
