@@ -98,6 +98,8 @@ spec:
             - {name: MOLDAU_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: MOLDAU_MIN_INSYNC_REPLICAS, value: "2"}
             - {name: MOLDAU_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
+            - {name: MOLDAU_TRANSACTION_STATE_LOG_REPLICATION_FACTOR, value: "3"}
+            - {name: MOLDAU_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR, value: "3"}
             # Metrics and health are for everybody in the cluster. With this secret there are the console and /api as well, by
             # kubectl port-forward for example.
             - {name: MOLDAU_ADMIN_LISTENER, value: "http://:9644"}

@@ -28,7 +28,7 @@ controller:
   affinity: {}
 
 broker:
-  # Before you lower this, move the partitions off the last pods. From three on, topics get three replicas and min.insync.replicas=2.
+  # Before you lower this, move the partitions off the last pods. From three on, new topics get three replicas and min.insync.replicas=2.
   replicas: 3
   config: {}
   env: []
@@ -57,7 +57,7 @@ sasl:
   # A secret with node-password and admin-password turns on authentication: SCRAM-SHA-512 for clients, whose first user is admin,
   # and PLAIN between nodes. Use only letters, digits, '-', '_' and '.' in both.
   secret: ""
-  # Whether users other than admin need ACLs.
+  # Whether users other than admin need ACLs. super.users in config replaces admin; the nodes' own user is always added.
   authorizer: true
 
 admin:

@@ -27,6 +27,12 @@
 {{- $replicas := min 3 $values.broker.replicas -}}
 {{- $_ := set $defaults "default.replication.factor" $replicas -}}
 {{- $_ := set $defaults "min.insync.replicas" (ternary 2 1 (eq (int $replicas) 3)) -}}
+{{- /* Left at their defaults, these topics get only as many replicas as brokers happen to run when the first client arrives. */ -}}
+{{- if and $broker (gt (int $replicas) 1) -}}
+{{- range list "offsets.topic" "transaction.state.log" "share.coordinator.state.topic" -}}
+{{- $_ := set $defaults (printf "%s.replication.factor" .) $replicas -}}
+{{- end -}}
+{{- end -}}
 
 {{- if $values.tls.secret -}}
 {{- $_ := set $own "ssl.keystore.type" "PEM" -}}
@@ -69,6 +75,10 @@
 {{- end -}}
 {{- $_ := set $all $key $value -}}
 {{- end -}}
+{{- end -}}
+{{- /* Without this user the nodes could not replicate or register. */ -}}
+{{- if and $values.sasl.secret (hasKey $all "super.users") -}}
+{{- $_ := set $all "super.users" (prepend (splitList ";" (toString (get $all "super.users"))) "User:node" | compact | uniq | join ";") -}}
 {{- end -}}
 {{- range $key, $value := merge $own $all -}}
 {{- /* YAML numbers arrive as floats, which would be printed as 1.073741824e+09. */}}

@@ -86,6 +86,18 @@ class ChartIT {
     }
 
     @Test
+    void internalTopicsWaitForThreeBrokersAndNodesStaySuperUsers() throws Exception {
+        Chart chart = Chart.render(directory, "{sasl: {secret: passwords}, config: {super.users: 'User:ops'}}");
+
+        assertThat(chart.settings("broker").lines())
+                .contains(
+                        "offsets.topic.replication.factor=3",
+                        "transaction.state.log.replication.factor=3",
+                        "share.coordinator.state.topic.replication.factor=3",
+                        "super.users=User:node;User:ops");
+    }
+
+    @Test
     void growingOneRoleRestartsNoPod() throws Exception {
         Chart before = Chart.render(directory, "{}");
         Chart after = Chart.render(directory, "{controller: {replicas: 5}, broker: {replicas: 7}}");
