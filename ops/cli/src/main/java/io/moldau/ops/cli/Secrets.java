@@ -7,8 +7,8 @@ final class Secrets {
 
     static final String HIDDEN = "(hidden)";
 
-    private static final Pattern SECRET_NAME =
-            Pattern.compile("(?i)passw|passphrase|pwd|api.?key|secret|token|jaas|credential|user\\.info|scram\\.users|[._]key$|key\\.pem");
+    private static final Pattern SECRET_NAME = Pattern.compile(
+            "(?i)passw|passphrase|pwd|api.?key|secret|token|jaas|credential|user\\.info|scram\\.users|[._]key$|key\\.pem");
 
     /// Durations, sizes and switches, such as `delegation.token.max.lifetime.ms`.
     private static final Pattern HARMLESS_NAME = Pattern.compile("\\.(ms|seconds|bytes|enable)$");

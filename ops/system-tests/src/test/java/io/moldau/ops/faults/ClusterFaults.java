@@ -188,7 +188,7 @@ final class ClusterFaults {
                 "Produce to a topic over its `moldau.storage.budget.bytes` where less than"
                         + " `moldau.storage.short.bytes` is free",
                 "KAFKA_STORAGE_ERROR",
-                "the answer",
+                "the response",
                 List.of("greedy", "moldau.storage.budget.bytes", "Delete records", "resume automatically"),
                 stages -> {
                     SmallCluster cluster = stages.cluster();
@@ -209,7 +209,7 @@ final class ClusterFaults {
                 "write-to-a-full-disk",
                 "Produce to any topic where less than `moldau.storage.full.bytes` is free",
                 "KAFKA_STORAGE_ERROR",
-                "the answer, `explain error KAFKA_STORAGE_ERROR`, `explain partition`",
+                "the response, `explain error KAFKA_STORAGE_ERROR`, `explain partition`",
                 List.of(
                         "is full",
                         "lower the retention",

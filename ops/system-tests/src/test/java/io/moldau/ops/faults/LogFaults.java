@@ -90,7 +90,7 @@ final class LogFaults {
                 "log-refused",
                 "a segment is missing when a node starts",
                 "KAFKA_STORAGE_ERROR",
-                "the answer to Produce, " + TOLD,
+                "the response to Produce, " + TOLD,
                 List.of(
                         "The replica of torn-0 on broker 1 cannot be used",
                         "No other broker has a replica",
@@ -111,7 +111,7 @@ final class LogFaults {
                 "log-in-a-failed-directory",
                 "one of two log directories fails, with the only replica of a partition",
                 "KAFKA_STORAGE_ERROR",
-                "the answer to Produce, " + TOLD,
+                "the response to Produce, " + TOLD,
                 List.of(
                         "The replica of lost-0 on broker 1 cannot be used",
                         "log directory '",

@@ -101,7 +101,7 @@ final class NodeFaults {
                 "3");
         asked(
                 "setting-misspelt",
-                "`configs show` of a key that is not there",
+                "`configs show` of a key that does not exist",
                 "`configs show`",
                 List.of("no setting retention.mss", "nearest is retention.ms"),
                 "configs",
@@ -259,7 +259,7 @@ final class NodeFaults {
                         "topics", "list", "--timeout", "3", "-b", stages.node().controller()))));
         ALL.add(new Fault(
                 "admin-listener-silent",
-                "`doctor` is given an admin listener that is not there",
+                "`doctor` is given an admin listener that does not exist",
                 Fault.NONE,
                 "`doctor`",
                 List.of("admin listener http://127.0.0.1:", "does not respond", "admin.listener is bound"),

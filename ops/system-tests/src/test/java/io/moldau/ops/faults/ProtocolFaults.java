@@ -97,7 +97,7 @@ final class ProtocolFaults {
 
     private static void answer(String id, String staged, String code, List<String> words, Ask ask) {
         ASKS.put(id, ask);
-        ALL.add(new Fault(id, staged, code, "the answer, `explain error " + code + "`", words, stages -> {
+        ALL.add(new Fault(id, staged, code, "the response, `explain error " + code + "`", words, stages -> {
             Told told = ask.of(stages.node().wire());
             return new Told(told.code(), told.text() + "\n" + stages.moldau("explain", "error", told.code()));
         }));
@@ -167,7 +167,7 @@ final class ProtocolFaults {
                 wire -> wire.createTopic("odd", 1, "retention.ms", "soon"));
         answer(
                 "topic-assigned-to-nobody",
-                "CreateTopics with a replica on broker 7, which is not there",
+                "CreateTopics with a replica on broker 7, which does not exist",
                 "INVALID_REPLICA_ASSIGNMENT",
                 List.of("7", "moldau brokers"),
                 wire -> wire.createTopics(Wire.topic("lost", -1)
@@ -189,13 +189,13 @@ final class ProtocolFaults {
                 wire -> createPartitions(wire, "plain", 1));
         answer(
                 "partitions-of-nothing",
-                "CreatePartitions of a topic that is not there",
+                "CreatePartitions of a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> createPartitions(wire, "absent", 3));
         answer(
                 "delete-nothing",
-                "DeleteTopics of a topic that is not there",
+                "DeleteTopics of a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> wire.call(
@@ -207,13 +207,13 @@ final class ProtocolFaults {
                         DeleteTopicsResponseData.class));
         answer(
                 "reassign-to-nobody",
-                "AlterPartitionReassignments to broker 7, which is not there",
+                "AlterPartitionReassignments to broker 7, which does not exist",
                 "INVALID_REPLICA_ASSIGNMENT",
                 List.of("7", "moldau brokers"),
                 wire -> reassign(wire, "plain", List.of(7)));
         answer(
                 "reassign-nothing",
-                "AlterPartitionReassignments of a partition that is not there",
+                "AlterPartitionReassignments of a partition that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> reassign(wire, "absent", List.of(1)));
@@ -231,13 +231,13 @@ final class ProtocolFaults {
                 wire -> elect(wire, "plain"));
         answer(
                 "election-of-nothing",
-                "ElectLeaders of a partition that is not there",
+                "ElectLeaders of a partition that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> elect(wire, "absent"));
         answer(
                 "unregister-nobody",
-                "UnregisterBroker of broker 7, which is not there",
+                "UnregisterBroker of broker 7, which does not exist",
                 "BROKER_ID_NOT_REGISTERED",
                 List.of("7", "moldau brokers"),
                 wire -> wire.call(
@@ -319,7 +319,7 @@ final class ProtocolFaults {
     private static void configs() {
         answer(
                 "configs-of-no-topic",
-                "DescribeConfigs of a topic that is not there",
+                "DescribeConfigs of a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("absent", "topics list"),
                 wire -> describe(wire, TOPIC, "absent"));
@@ -370,7 +370,7 @@ final class ProtocolFaults {
                 wire -> alter(wire, resource(TOPIC, "plain", "retention.ms", null)));
         answer(
                 "logger-unknown",
-                "IncrementalAlterConfigs of the level of a logger that is not there",
+                "IncrementalAlterConfigs of the level of a logger that does not exist",
                 "INVALID_CONFIG",
                 List.of("no.such.Logger"),
                 wire -> alter(wire, resource(LOGGER, "1", "no.such.Logger", "DEBUG")));
@@ -408,7 +408,7 @@ final class ProtocolFaults {
     private static void records() {
         answer(
                 "produce-to-nothing",
-                "Produce to a topic that is not there",
+                "Produce to a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics create"),
                 wire -> wire.produce("absent", 0, Wire.batch(0, "x")));
@@ -503,7 +503,7 @@ final class ProtocolFaults {
                 wire -> wire.produce(9, 2, "plain", 0, Wire.batch(0, "x")));
         answer(
                 "delete-records-past-the-end",
-                "DeleteRecords up to an offset that is not there yet",
+                "DeleteRecords up to an offset that is past the end",
                 "OFFSET_OUT_OF_RANGE",
                 List.of("reset-offsets"),
                 wire -> deleteRecords(wire, "plain", 1_000_000));
@@ -540,13 +540,13 @@ final class ProtocolFaults {
                 wire -> fetch(wire, 12, "plain", Uuid.ZERO, 1_000_000, -1, 0, -1));
         answer(
                 "fetch-from-nothing",
-                "Fetch from a topic that is not there",
+                "Fetch from a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> fetch(wire, 12, "absent", Uuid.ZERO, 0, -1, 0, -1));
         answer(
                 "fetch-by-an-old-topic-id",
-                "Fetch by the id of a topic that is not there, as after it was deleted and made again",
+                "Fetch by the id of a topic that does not exist, as after it was recreated",
                 "UNKNOWN_TOPIC_ID",
                 List.of("recreated"),
                 wire -> fetch(wire, 13, "", new Uuid(7, 7), 0, -1, 0, -1));
@@ -564,7 +564,7 @@ final class ProtocolFaults {
                 wire -> fetch(wire, 12, "plain", Uuid.ZERO, 0, 99, 0, -1));
         answer(
                 "offsets-of-nothing",
-                "ListOffsets of a partition that is not there",
+                "ListOffsets of a partition that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> wire.call(
@@ -614,7 +614,7 @@ final class ProtocolFaults {
                         ApiKey.JOIN_GROUP, 5, Wire.join("", "", "consumer", "range"), JoinGroupResponseData.class));
         answer(
                 "session-timeout-out-of-bounds",
-                "JoinGroup with a session time-out of 1 ms",
+                "JoinGroup with a session timeout of 1 ms",
                 "INVALID_SESSION_TIMEOUT",
                 List.of("group.min.session.timeout.ms"),
                 wire -> wire.call(
@@ -641,7 +641,7 @@ final class ProtocolFaults {
                         JoinGroupResponseData.class));
         answer(
                 "member-unknown",
-                "Heartbeat of a member that the group threw out",
+                "Heartbeat of a member that was removed from the group",
                 "UNKNOWN_MEMBER_ID",
                 List.of("max.poll.interval.ms", "session.timeout.ms"),
                 wire -> {
@@ -699,7 +699,7 @@ final class ProtocolFaults {
                 });
         answer(
                 "group-unknown",
-                "DeleteGroups of a group that is not there",
+                "DeleteGroups of a group that does not exist",
                 "GROUP_ID_NOT_FOUND",
                 List.of("groups list"),
                 wire -> deleteGroup(wire, "absent"));
@@ -717,7 +717,7 @@ final class ProtocolFaults {
                 wire -> commit(wire, "plain", "nobody-1", 3, ""));
         answer(
                 "commit-for-nothing",
-                "OffsetCommit for a topic that is not there",
+                "OffsetCommit for a topic that does not exist",
                 "UNKNOWN_TOPIC_OR_PARTITION",
                 List.of("topics list"),
                 wire -> commit(wire, "absent", "", -1, ""));

@@ -119,7 +119,7 @@ final class SettingsFaults {
                 "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093");
         settings(
                 "broker-without-controllers",
-                "a broker that is not told where controllers are",
+                "a broker without controller addresses",
                 List.of("controller.quorum.bootstrap.servers", "process.roles has no controller"),
                 "process.roles=broker",
                 "listeners=PLAINTEXT://localhost:9092");
@@ -256,7 +256,7 @@ final class SettingsFaults {
                 "listener.name.plaintext.log.dirs=/data");
         ALL.add(new Fault(
                 "settings-file-missing",
-                "a file of settings that is not there",
+                "a settings file that does not exist",
                 Fault.NONE,
                 "`check-config`, `start`",
                 List.of("/nowhere/server.properties", "no file"),

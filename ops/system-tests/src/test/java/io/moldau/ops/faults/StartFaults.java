@@ -321,7 +321,7 @@ final class StartFaults {
                 "topic-deletion-disabled",
                 "DeleteTopics with `delete.topic.enable=false`",
                 "TOPIC_DELETION_DISABLED",
-                "the answer, `explain error TOPIC_DELETION_DISABLED`",
+                "the response, `explain error TOPIC_DELETION_DISABLED`",
                 List.of("delete.topic.enable", "restart them"),
                 stages -> {
                     try (AdministeredNode node = stages.start(alone(stages.folder(), "delete.topic.enable", "false"));

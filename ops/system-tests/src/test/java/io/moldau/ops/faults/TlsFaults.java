@@ -101,7 +101,7 @@ final class TlsFaults {
                 folder -> Map.of());
         settings(
                 "tls-key-store-missing",
-                "`ssl.keystore.location` with a file that is not there",
+                "`ssl.keystore.location` with a file that does not exist",
                 List.of("ssl.keystore.location", "there is no file /nowhere.pem", "Name an existing one"),
                 folder -> pem(Path.of("/nowhere.pem")));
         settings(
@@ -157,7 +157,7 @@ final class TlsFaults {
                 (node, keys) -> Files.writeString(keys, "no certificate"));
         ALL.add(new Fault(
                 "tls-setting-names-no-key-store",
-                "a running broker is given a key store that is not there",
+                "a running broker is given a key store that does not exist",
                 Fault.NONE,
                 "`configs set`",
                 List.of("listener.name.ssl.ssl.keystore.location", "there is no file /nowhere", "Name an existing one"),
