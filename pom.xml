@@ -41,9 +41,9 @@
     <!-- How many accesses the report of a leaked buffer shows. Each access then costs a stack trace. -->
     <moldau.test.leak.records>0</moldau.test.leak.records>
     <errorprone.java.flags/>
-    <!-- Checks that only warn take much of the compiler's time; -Dmoldau.warnings=true runs them. -->
+    <!-- Error Prone's checks take much of the compiler's time. CI=true adds those that fail a build, -Dmoldau.warnings=true all. -->
     <moldau.warnings>false</moldau.warnings>
-    <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <errorprone.warnings>-XepDisableAllChecks -Xep:NullAway:ERROR</errorprone.warnings>
     <!-- The limit of every test and lifecycle method without a @Timeout of its own. -->
     <moldau.test.timeout>5m</moldau.test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt of that limit, or is a dynamic test, which JUnit does not limit. -->
@@ -258,6 +258,11 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <id>ci</id>
+      <activation><property><name>env.CI</name><value>true</value></property></activation>
+      <properties><errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings></properties>
     </profile>
     <profile>
       <id>warnings</id>
