@@ -83,7 +83,7 @@ final class LeaderAppends {
                     it.callback().appended(outcome, partition.role().leaderEpoch());
                 } catch (RuntimeException e) {
                     // Those behind it have waited too.
-                    partition.services.faults().handle("answering an append to " + partition.topicPartition(), e);
+                    partition.services.faults().handle("responding to an append to " + partition.topicPartition(), e);
                 }
             }
         });

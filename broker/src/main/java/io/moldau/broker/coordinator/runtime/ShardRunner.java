@@ -241,7 +241,7 @@ final class ShardRunner<S extends CoordinatorShard> {
         try {
             answer.deliver();
         } catch (RuntimeException fault) {
-            services.faults().handle("answering a request of a coordinator", fault);
+            services.faults().handle("responding to a coordinator request", fault);
         }
     }
 

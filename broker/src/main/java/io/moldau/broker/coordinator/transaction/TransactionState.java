@@ -182,7 +182,7 @@ record TransactionState(
 
     /// Every partition knows how the transaction has ended.
     TransactionState completed(long nowMs) {
-        Invariant.check(status.isPrepared(), "a transaction is complete that nobody has ended");
+        Invariant.check(status.isPrepared(), "a transaction is completed without having been prepared");
         boolean rotates = bumpsEpochs() && nextProducerId != NO_PRODUCER_ID;
         return new TransactionState(
                 rotates ? nextProducerId : producerId,

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
             "Deletes the oldest records of a topic. Without --execute it only shows what would be deleted.",
             "",
             "Deletion cannot be undone, and includes records that groups have not read yet. RECORDS counts offsets, so it"
-                    + " is an upper bound for compacted and transactional topics."
+                    + " is an upper bound for compacted and transactional topics. With --execute, the cluster rejects a"
+                    + " topic whose cleanup.policy does not include delete."
         },
         footer = {
             "",

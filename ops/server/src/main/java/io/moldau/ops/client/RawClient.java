@@ -85,12 +85,13 @@ public final class RawClient implements AutoCloseable {
     public <R extends Message> R receive(ApiKey api, short version, Class<R> answer) throws IOException {
         int size = in.readInt();
         if (size < 0 || size > LARGEST_ANSWER_BYTES) {
-            throw new IOException("The answer to " + api + " claims to have " + size + " bytes.");
+            throw new IOException("The response to " + api + " claims to have " + size + " bytes.");
         }
         var body = new ByteBufferReadable(ByteBuffer.wrap(in.readNBytes(size)));
         var answered = new ResponseHeaderData(body, api.responseHeaderVersion(version)).correlationId();
         if (answered != correlationId) {
-            throw new IOException("Asked " + api + " as " + correlationId + " and got the answer to " + answered + ".");
+            throw new IOException("The response to " + api + " has correlation id " + answered + " instead of "
+                    + correlationId + ".");
         }
         var response = api.newResponse();
         response.read(body, version);

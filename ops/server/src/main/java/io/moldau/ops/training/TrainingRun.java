@@ -90,7 +90,7 @@ final class TrainingRun {
                 var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 if (!answer.startsWith("HTTP/1.1 200")) {
                     throw new IllegalStateException(
-                            path + " answered " + answer.lines().findFirst());
+                            path + " responded with " + answer.lines().findFirst());
                 }
             }
         }
@@ -206,7 +206,7 @@ final class TrainingRun {
 
     private static void expectNone(String api, short code) {
         if (code != Errors.NONE.code()) {
-            throw new IllegalStateException(api + " was answered with " + Errors.forCode(code) + ".");
+            throw new IllegalStateException(api + " failed with " + Errors.forCode(code) + ".");
         }
     }
 }
