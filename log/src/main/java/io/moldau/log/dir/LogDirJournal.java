@@ -97,13 +97,8 @@ final class LogDirJournal {
         boolean hasCheckpoint = false;
         for (var name : storage.list(logDir)) {
             hasCheckpoint |= name.equals(CHECKPOINT);
-            if (name.startsWith(JOURNAL)) {
-                try {
-                    journals.put(Long.parseLong(name.substring(JOURNAL.length())), logDir.resolve(name));
-                } catch (NumberFormatException e) {
-                    // Not one of ours.
-                    continue;
-                }
+            if (isJournal(storage, logDir, name)) {
+                journals.put(Long.parseLong(name.substring(JOURNAL.length())), logDir.resolve(name));
             }
         }
         var replay = new Replay(storage.bootId(), directoryId(storage, logDir));
@@ -142,7 +137,7 @@ final class LogDirJournal {
     /// Reads only the headers of the checkpoint and the journals.
     static void checkVersions(LogStorage storage, Path logDir) throws IOException {
         for (var name : storage.list(logDir)) {
-            if (name.equals(CHECKPOINT) || name.startsWith(JOURNAL)) {
+            if (name.equals(CHECKPOINT) || isJournal(storage, logDir, name)) {
                 var head = ByteBuffer.allocate(MAX_FRAME_BYTES + 4);
                 try (var file = storage.open(logDir.resolve(name), LogStorage.Access.READ)) {
                     file.read(head, 0);
@@ -174,7 +169,7 @@ final class LogDirJournal {
     /// A directory that remembers nothing yet.
     static LogDirJournal empty(LogStorage storage, Path logDir) throws IOException {
         for (var name : storage.list(logDir)) {
-            if (name.equals(CHECKPOINT) || name.startsWith(JOURNAL)) {
+            if (name.equals(CHECKPOINT) || isJournal(storage, logDir, name)) {
                 storage.delete(logDir.resolve(name));
             }
         }
@@ -451,17 +446,17 @@ final class LogDirJournal {
         return logDir.resolve(JOURNAL + number);
     }
 
+    /// A partition's folder can have such a name too.
+    private static boolean isJournal(LogStorage storage, Path logDir, String name) {
+        return name.startsWith(JOURNAL)
+                && name.substring(JOURNAL.length()).matches("\\d{1,18}")
+                && !storage.isDirectory(logDir.resolve(name));
+    }
+
     private void deleteJournalsBefore(long number) throws IOException {
         for (var name : storage.list(logDir)) {
-            if (name.startsWith(JOURNAL)) {
-                try {
-                    if (Long.parseLong(name.substring(JOURNAL.length())) < number) {
-                        storage.delete(logDir.resolve(name));
-                    }
-                } catch (NumberFormatException e) {
-                    // Not one of ours.
-                    continue;
-                }
+            if (isJournal(storage, logDir, name) && Long.parseLong(name.substring(JOURNAL.length())) < number) {
+                storage.delete(logDir.resolve(name));
             }
         }
     }

@@ -180,7 +180,7 @@ final class LogDirectory implements LogJournal {
                 continue;
             }
             var matcher = PARTITION.matcher(name);
-            if (!matcher.matches() || name.startsWith(LogDirJournal.JOURNAL)) {
+            if (!matcher.matches()) {
                 continue;
             }
             var partition = new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2)));

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.StalledFsyncs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -54,6 +57,23 @@ class JournalRotationTest {
             step.run();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void partitionFoldersAreNotTakenForJournals(@TempDir Path directory) throws IOException {
+        var storage = new NioLogStorage();
+        Path folder = Files.createDirectory(directory.resolve("moldau-log-journal-events-0"));
+        Files.createFile(folder.resolve("00000000000000000000.log"));
+        Files.createDirectory(directory.resolve("moldau-log-journal--7"));
+        for (int start = 0; start < 2; start++) {
+            LogDirJournal.checkVersions(storage, directory);
+            var opened = LogDirectory.open(storage, directory, _ -> {});
+            opened.abandon(List.of());
+            assertThat(opened.found())
+                    .containsOnlyKeys(
+                            new TopicPartition("moldau-log-journal-events", 0),
+                            new TopicPartition("moldau-log-journal-", 7));
         }
     }
 }

@@ -43,6 +43,9 @@ public final class CreateTopics {
     /// The name of the metadata log where it is a topic; not to be taken.
     private static final String METADATA_TOPIC = "__cluster_metadata";
 
+    /// The folders of a topic with this name would collide with the journal files of a log directory.
+    public static final String JOURNAL_NAME = "moldau-log-journal";
+
     /// From this version on clients are refused what is over their quota (KIP-599).
     public static final int STRICT_QUOTA_VERSION = 6;
 
@@ -176,6 +179,11 @@ public final class CreateTopics {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
                     "The name " + METADATA_TOPIC + " belongs to the metadata log. Choose another.");
+        }
+        if (name.equals(JOURNAL_NAME)) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "The name " + JOURNAL_NAME + " is reserved for files in the log directories. Choose another.");
         }
         Optional<String> problem = TopicNames.problem(name);
         if (problem.isPresent()) {

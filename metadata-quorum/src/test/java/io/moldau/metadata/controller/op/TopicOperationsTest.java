@@ -164,6 +164,7 @@ class TopicOperationsTest {
         MetadataImage image = create(TestImages.withBrokers(1), topic("a.b", 1, 1), topic("plain", 1, 1));
         assertError(image, topic("a.b", 1, 1), Errors.TOPIC_ALREADY_EXISTS, "'a.b' already exists.");
         assertError(image, topic("a_b", 1, 1), Errors.INVALID_TOPIC_EXCEPTION, "collides with a.b");
+        assertError(image, topic("moldau-log-journal", 1, 1), Errors.INVALID_REQUEST, "is reserved");
         var response = plan(TestImages.withBrokers(1), topic("x_y", 1, 1), topic("x.y", 1, 1));
         assertThat(response.topics().get(0).errorCode()).isZero();
         assertThat(Errors.forCode(response.topics().get(1).errorCode())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
