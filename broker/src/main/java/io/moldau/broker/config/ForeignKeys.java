@@ -70,6 +70,8 @@ public final class ForeignKeys {
     private static final Pattern SWITCH = Pattern.compile(".*\\.(enable|enabled|feature)");
     private static final Pattern WELL_FORMED = Pattern.compile("[\\w-]+(\\.[\\w-]+)+");
 
+    private static final int SHOWN_OF_BARE_LINE = 4;
+
     private ForeignKeys() {}
 
     private static Set<String> words(String text) {
@@ -101,7 +103,8 @@ public final class ForeignKeys {
             return new Verdict.Refused("Unknown configuration " + name + ". Moldau has no such key.");
         }
         if (!WELL_FORMED.matcher(name).matches()) {
-            return new Verdict.Refused("Unknown configuration " + visible(name) + ". If the line continues a value, end"
+            return new Verdict.Refused("Unknown configuration " + visible(withoutSecret(name, value))
+                    + ". If the line continues a value, end"
                     + " the line before it with a backslash; if it is a comment, begin it with #.");
         }
         return protects ? unsafe(name) : new Verdict.Ignored(UNKNOWN);
@@ -168,6 +171,12 @@ public final class ForeignKeys {
     private static Verdict unsafe(String name) {
         return new Verdict.Refused("Configuration " + name + " is not supported, and ignoring it could weaken security"
                 + " or durability. Remove it if the node may run without what it configures.");
+    }
+
+    /// A line without a value may be the rest of a private key or a password, so only its start is shown.
+    private static String withoutSecret(String name, String value) {
+        boolean bare = value.isBlank() || value.strip().equals("=");
+        return bare && name.length() > SHOWN_OF_BARE_LINE ? name.substring(0, SHOWN_OF_BARE_LINE) + "[...]" : name;
     }
 
     /// A no-break space or a zero-width character would otherwise look like nothing.

@@ -246,4 +246,17 @@ class KafkaSettingsTest {
                 Map.of("log.dirs", folder.resolve("data").toString()),
                 environment);
     }
+
+    @Test
+    void theLinesOfAPrivateKeyWithoutBackslashesAreNotShown() throws IOException {
+        var check = check("""
+                ssl.keystore.key=-----BEGIN PRIVATE KEY-----
+                MIIEvQIBADANBgkqhkiG9w0BAQEFAASChunter2+a/
+                zQm1hunter2==
+                """);
+
+        assertThat(String.join("\n", check.errors()))
+                .contains("MIIE[...]", "zQm1[...]", "backslash")
+                .doesNotContain("hunter2");
+    }
 }
