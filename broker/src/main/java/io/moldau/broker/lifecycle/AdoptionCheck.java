@@ -1,5 +1,6 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.Uuid;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -43,8 +44,12 @@ public final class AdoptionCheck implements MetadataPublisher {
                     .toList();
             for (Path directory : marked) {
                 Optional<AdoptionMark> mark = AdoptionMark.read(storage, directory);
-                if (mark.isPresent()
-                        && mark.get().lastChangeOffset() >= newImage.cluster().lastBrokerEpoch()) {
+                if (mark.isPresent() && isOlder(newImage, mark.get())) {
+                    new AdoptionMark(
+                                    mark.get().fingerprint(),
+                                    mark.get().lastChangeOffset(),
+                                    newImage.cluster().incarnation())
+                            .write(storage, directory);
                     throw new StartException("The controllers' metadata is older than what this node had seen under"
                             + " Apache Kafka (offset " + mark.get().lastChangeOffset() + "). The controllers were"
                             + " not adopted, or not from their latest directories. Only if the newer metadata is"
@@ -60,5 +65,13 @@ public final class AdoptionCheck implements MetadataPublisher {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Each registration raises the last broker epoch, so a node that is restarted again and again would pass in the
+    /// end if it did not remember its refusal.
+    private static boolean isOlder(MetadataImage image, AdoptionMark mark) {
+        return mark.lastChangeOffset() >= image.cluster().lastBrokerEpoch()
+                || (!mark.refused().equals(Uuid.ZERO)
+                        && mark.refused().equals(image.cluster().incarnation()));
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.Uuid;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,15 +14,22 @@ import java.util.zip.CRC32C;
 ///
 /// @param fingerprint of the node's KRaft log, which changes whenever Kafka runs
 /// @param lastChangeOffset of the last record in that log that changed the metadata
-public record AdoptionMark(long fingerprint, long lastChangeOffset) {
+/// @param refused the incarnation of the cluster whose metadata was found to be older, or zero
+public record AdoptionMark(long fingerprint, long lastChangeOffset, Uuid refused) {
 
     public static final String FILE_NAME = "moldau-adopted";
 
-    private static final Pattern TEXT = Pattern.compile("version=1\nfingerprint=(\\d{1,18})\noffset=(\\d{1,18})\n");
+    private static final Pattern TEXT =
+            Pattern.compile("version=1\nfingerprint=(\\d{1,18})\noffset=(\\d{1,18})\n(?:refused=([\\w-]{22})\n)?");
+
+    public AdoptionMark(long fingerprint, long lastChangeOffset) {
+        this(fingerprint, lastChangeOffset, Uuid.ZERO);
+    }
 
     /// Durable on return.
     public void write(LogStorage storage, Path directory) throws IOException {
-        String text = "version=1\nfingerprint=" + fingerprint + "\noffset=" + lastChangeOffset + "\n";
+        String text = "version=1\nfingerprint=" + fingerprint + "\noffset=" + lastChangeOffset + "\n"
+                + (refused.equals(Uuid.ZERO) ? "" : "refused=" + refused + "\n");
         storage.replace(directory.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8), true);
     }
 
@@ -35,7 +43,10 @@ public record AdoptionMark(long fingerprint, long lastChangeOffset) {
         if (!fields.matches()) {
             throw new IOException(file + " is corrupt or of a newer release");
         }
-        return Optional.of(new AdoptionMark(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2))));
+        return Optional.of(new AdoptionMark(
+                Long.parseLong(fields.group(1)),
+                Long.parseLong(fields.group(2)),
+                fields.group(3) == null ? Uuid.ZERO : Uuid.fromString(fields.group(3))));
     }
 
     /// Covers the length of each segment and the last election.

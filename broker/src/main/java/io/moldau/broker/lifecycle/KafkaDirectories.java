@@ -1,6 +1,7 @@
 package io.moldau.broker.lifecycle;
 
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,8 @@ public final class KafkaDirectories {
             return false;
         }
         List<String> names = storage.list(directory);
-        if (names.stream().anyMatch(name -> name.startsWith("moldau-log-") || name.equals("__cluster_metadata"))) {
+        if (names.contains("__cluster_metadata")
+                || names.stream().anyMatch(name -> isJournal(storage, directory, name))) {
             return false;
         }
         if (!names.contains(MetaProperties.FILE_NAME)) {
@@ -92,5 +94,11 @@ public final class KafkaDirectories {
                 && names.stream()
                         .anyMatch(name ->
                                 PARTITION.matcher(name).matches() && storage.isDirectory(directory.resolve(name)));
+    }
+
+    private static boolean isJournal(LogStorage storage, Path directory, String name) {
+        return name.startsWith("moldau-log-")
+                && FileFormat.of(name).isPresent()
+                && !storage.isDirectory(directory.resolve(name));
     }
 }

@@ -4,6 +4,7 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
+import io.moldau.metadata.controller.op.CreateTopics;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataWeight;
@@ -33,6 +34,15 @@ final class ClusterChecks {
                         "Downgrade the feature with kafka-features.sh, or use MirrorMaker 2.");
             }
         });
+    }
+
+    static void topics(MetadataImage image, Findings findings) {
+        if (image.topics().topic(CreateTopics.JOURNAL_NAME) != null) {
+            findings.block(
+                    "topic_name",
+                    "The name of topic " + CreateTopics.JOURNAL_NAME + " is reserved for Moldau's own files.",
+                    "Copy the topic to one with another name and delete it.");
+        }
     }
 
     static void heap(MetadataImage image, int nodeId, long heapBytes, Findings findings) {

@@ -2,11 +2,13 @@ package io.moldau.ops.adopt;
 
 import io.moldau.broker.lifecycle.AdoptionMark;
 import io.moldau.broker.lifecycle.PositionFile;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.quorum.admission.AdmissionFiles;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Hands a node's directories from Kafka to Moldau, and back. Both can be repeated after an interruption: a node
 /// starts only when every directory with data has its [AdoptionMark], and the marks are written last.
@@ -110,10 +112,8 @@ public final class Handover {
                 continue;
             }
             for (String name : storage.list(directory)) {
-                // A topic's name may begin like that too, but its partitions are folders.
-                if (name.startsWith("moldau-")
-                        && !name.equals(AdoptionMark.FILE_NAME)
-                        && !storage.isDirectory(directory.resolve(name))) {
+                // A partition's folder can have such a name too.
+                if (isOwnFile(name) && !storage.isDirectory(directory.resolve(name))) {
                     storage.delete(directory.resolve(name));
                 }
             }
@@ -121,5 +121,15 @@ public final class Handover {
             storage.delete(directory.resolve(AdoptionMark.FILE_NAME));
             storage.syncDirectory(directory);
         }
+    }
+
+    /// Not by the prefix alone: an operator may keep a backup or a settings file here. The mark is not among them.
+    private static boolean isOwnFile(String name) {
+        return (name.startsWith("moldau-") && FileFormat.of(name).isPresent())
+                || List.of(
+                                AdoptedMetadata.FILE_NAME,
+                                AdoptedMetadata.FILE_NAME + ".tmp",
+                                AdoptionMark.FILE_NAME + ".tmp")
+                        .contains(name);
     }
 }

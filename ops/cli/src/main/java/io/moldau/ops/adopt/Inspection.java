@@ -67,6 +67,7 @@ public final class Inspection {
         MetadataImage image = StoredSettingChecks.check(replay.finish(end.offset()), validator, findings);
         int nodeId = node.id().matches("\\d{1,9}") ? Integer.parseInt(node.id()) : -1;
         ClusterChecks.features(image, findings);
+        ClusterChecks.topics(image, findings);
         ClusterChecks.heap(image, nodeId, heapBytes, findings);
         List<Integer> voters = end.voters();
         if (config != null) {
@@ -77,7 +78,8 @@ public final class Inspection {
         int replicas = node.isBroker() ? ReplicaChecks.check(nodeId, identity.logDirs(), image, findings, progress) : 0;
         return Optional.of(new Result(
                 new AdoptedMetadata(new AdoptedCopy(clusterId, end.epoch(), end.offset(), voters), image),
-                new AdoptionMark(fingerprint, replay.lastChangeOffset()),
+                // A snapshot does not say where its last change was, but all of it is committed.
+                new AdoptionMark(fingerprint, Math.max(replay.lastChangeOffset(), end.snapshotOffset() - 1)),
                 replicas));
     }
 

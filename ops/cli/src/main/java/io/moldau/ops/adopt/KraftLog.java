@@ -27,8 +27,9 @@ final class KraftLog {
     private static final short VOTERS = 6;
 
     /// @param epoch of the last batch
+    /// @param snapshotOffset at which the newest snapshot ends, 0 if there is none
     /// @param voters empty if the files do not name them
-    record End(int epoch, long offset, List<Integer> voters) {}
+    record End(int epoch, long offset, long snapshotOffset, List<Integer> voters) {}
 
     private final Path folder;
     private final KraftReplay replay;
@@ -60,7 +61,7 @@ final class KraftLog {
                 readSegment(segments.get(i), snapshotEnd, last);
             }
         }
-        return new End(epoch, endOffset, voters.isEmpty() ? staticVoters() : voters);
+        return new End(epoch, endOffset, snapshotEnd, voters.isEmpty() ? staticVoters() : voters);
     }
 
     private void readSnapshot(String name) throws IOException {

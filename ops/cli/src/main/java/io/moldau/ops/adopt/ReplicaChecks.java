@@ -1,7 +1,10 @@
 package io.moldau.ops.adopt;
 
+import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.common.Uuid;
 import io.moldau.log.recovery.CleanShutdownMarker;
+import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -14,13 +17,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a broker's partition folders with the metadata. Changes nothing.
 final class ReplicaChecks {
 
     private static final int REPLICAS_PER_PROGRESS_LINE = 1000;
+    private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
 
     private ReplicaChecks() {}
 
@@ -30,6 +36,11 @@ final class ReplicaChecks {
             int brokerId, Map<Uuid, Path> logDirs, MetadataImage image, Findings findings, Consumer<String> progress)
             throws IOException {
         checkDirectories(image.cluster().broker(brokerId), logDirs, findings);
+        if (!findings.has("running")) {
+            for (Path directory : logDirs.values()) {
+                checkKnown(directory, image, findings);
+            }
+        }
         int replicas = 0;
         for (TopicImage topic : image.topics().topics()) {
             for (Map.Entry<Integer, PartitionRegistration> entry :
@@ -79,6 +90,31 @@ final class ReplicaChecks {
                     "This broker has not shut down cleanly. Moldau will recover its logs, and a partition with no"
                             + " cleanly stopped in-sync replica gets a leader only when all its replicas are back.",
                     "Stop Kafka with SIGTERM to avoid that.");
+        }
+    }
+
+    /// Kafka creates a folder only for a partition in its metadata, so another one shows that the metadata log has
+    /// lost its end. A log that ends early looks complete in itself.
+    private static void checkKnown(Path directory, MetadataImage image, Findings findings) throws IOException {
+        var storage = new NioLogStorage();
+        Set<Uuid> deleted = Set.copyOf(image.history().deletedTopics());
+        for (String name : storage.list(directory)) {
+            var parts = PARTITION.matcher(name);
+            Path folder = directory.resolve(name);
+            if (!parts.matches() || name.equals(KafkaTakeover.KRAFT_LOG) || !storage.isDirectory(folder)) {
+                continue;
+            }
+            Uuid id = PartitionMetadataFile.read(storage, folder);
+            TopicImage topic = id.equals(Uuid.ZERO)
+                    ? image.topics().topic(parts.group(1))
+                    : image.topics().topic(id);
+            if (!deleted.contains(id) && (topic == null || topic.partition(Integer.parseInt(parts.group(2))) == null)) {
+                findings.block(
+                        "unknown_replica",
+                        folder + " belongs to no partition in this node's metadata log, which may have lost its end.",
+                        "Restore the metadata log. If other controllers have it complete, starting Kafka once does that."
+                                + " If the topic was deleted, move the folder out of the log directory.");
+            }
         }
     }
 

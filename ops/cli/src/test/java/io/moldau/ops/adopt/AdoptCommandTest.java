@@ -8,14 +8,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.lifecycle.AdoptionCheck;
 import io.moldau.broker.lifecycle.KafkaTakeover;
+import io.moldau.common.Uuid;
+import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.quorum.admission.AdoptedMetadata;
+import io.moldau.metadata.record.ClusterRecord;
+import io.moldau.metadata.record.CountersRecord;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.ops.adopt.kraft.FeatureLevelRecord;
 import io.moldau.ops.adopt.kraft.NoOpRecord;
+import io.moldau.ops.adopt.kraft.RemoveTopicRecord;
+import io.moldau.ops.adopt.kraft.TopicRecord;
 import io.moldau.ops.adopt.kraft.ZkMigrationStateRecord;
 import io.moldau.ops.cli.Tool;
 import java.io.IOException;
@@ -264,5 +271,82 @@ class AdoptCommandTest {
                 .singleElement()
                 .extracting(Findings.Finding::kind)
                 .isEqualTo("heap");
+    }
+
+    @Test
+    void anOperatorsFilesStay() throws IOException {
+        Files.writeString(kafka.data.resolve("moldau-backup.tar"), "backup");
+        Files.writeString(kafka.data.resolve("moldau-log-settings.txt"), "notes");
+        var before = files();
+        assertThatThrownBy(this::startMoldau).hasMessageContaining("run 'moldau adopt'");
+        adopt();
+        Files.writeString(kafka.data.resolve("moldau-log-journal-0"), "");
+        Files.writeString(kafka.data.resolve("moldau-run.tmp"), "");
+        adopt("--undo");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void aTopicNamedLikeMoldausFilesDoesNotHideKafka() throws IOException {
+        Files.createDirectory(kafka.data.resolve("moldau-log-events-0"));
+        assertThatThrownBy(this::startMoldau).hasMessageContaining("run 'moldau adopt'");
+    }
+
+    @Test
+    void aPartitionThatTheMetadataLacksIsRefusedUnlessItsTopicWasDeleted() throws IOException {
+        var id = new Uuid(10, 10);
+        PartitionMetadataFile.write(storage, Files.createDirectory(kafka.data.resolve("late-0")), id);
+        assertThat(findings()).containsExactly("error unknown_replica");
+        kafka.append(2, new TopicRecord().setName("late").setTopicId(id));
+        assertThat(findings()).containsExactly("error unknown_replica");
+        kafka.append(9, new RemoveTopicRecord().setTopicId(id));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aTopicWithTheReservedNameIsRefused() throws IOException {
+        kafka.append(2, new TopicRecord().setName("moldau-log-journal").setTopicId(new Uuid(10, 10)));
+        assertThat(findings()).containsExactly("error topic_name");
+    }
+
+    @Test
+    void olderMetadataIsRefusedIfTheLastChangeIsInASnapshot() throws IOException {
+        adopt();
+        MetadataImage stale = adopted();
+        kafka.configureOrders("retention.ms", "-1");
+        kafka.snapshot();
+        kafka.append(20, new NoOpRecord());
+        adopt();
+        startMoldau();
+        assertThatThrownBy(() -> receive(stale)).hasMessageContaining("older than what this node had seen");
+        receive(adopted());
+        assertThat(kafka.data.resolve("moldau-adopted")).doesNotExist();
+    }
+
+    @Test
+    void registrationsDoNotMakeRefusedMetadataAcceptable() throws IOException {
+        adopt();
+        MetadataImage stale = adopted();
+        kafka.configureOrders("retention.ms", "-1");
+        adopt();
+        startMoldau();
+        for (long lastBrokerEpoch : new long[] {0, 1000}) {
+            assertThatThrownBy(() -> receive(founded(stale, new Uuid(1, 1), lastBrokerEpoch)))
+                    .hasMessageContaining("older than what this node had seen");
+        }
+        receive(founded(adopted(), new Uuid(2, 2), 0));
+        assertThat(kafka.data.resolve("moldau-adopted")).doesNotExist();
+    }
+
+    private static MetadataImage founded(MetadataImage adopted, Uuid incarnation, long lastBrokerEpoch) {
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        delta.replay(MetadataRecords.of(ClusterRecord.newBuilder()
+                .setClusterId(MetadataRecords.id(KafkaFiles.CLUSTER))
+                .setIncarnation(MetadataRecords.id(incarnation))
+                .build()));
+        delta.replay(MetadataRecords.of(CountersRecord.newBuilder()
+                .setLastBrokerEpoch(Math.max(lastBrokerEpoch, adopted.cluster().lastBrokerEpoch()))
+                .build()));
+        return delta.current();
     }
 }

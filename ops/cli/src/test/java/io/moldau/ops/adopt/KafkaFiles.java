@@ -71,8 +71,23 @@ final class KafkaFiles {
                 .partitionLeaderEpoch(1)
                 .append(0, null, value.toByteArray())
                 .build();
+        append(segment, batch);
+    }
+
+    /// Writes a snapshot of everything so far.
+    void snapshot() throws IOException {
+        Path file = Files.copy(segment, segment.resolveSibling("%020d-%010d.checkpoint".formatted(nextOffset, 1)));
+        append(
+                file,
+                new BatchBuilder()
+                        .control(true)
+                        .append(0, new byte[] {0, 0, 0, 4}, new byte[3])
+                        .build());
+    }
+
+    private static void append(Path file, ByteBuffer batch) throws IOException {
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
-        Files.write(segment, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 }
