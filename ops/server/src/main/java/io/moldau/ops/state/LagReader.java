@@ -43,7 +43,7 @@ final class LagReader {
     /// Look-ups at leaders for one report: one after the other.
     private static final int MOST_ASKED = 100;
 
-    /// Bytes of transactional batches that one report scans.
+    /// Bytes that one report reads to scan transactional batches.
     private static final int MOST_SCANNED_BYTES = 16 << 20;
 
     private static final long UNKNOWN = -1;
@@ -194,11 +194,10 @@ final class LagReader {
     private Unread scan(Behind behind, LeaderReads.First first, Budget budget) throws IOException {
         var backlog = new Backlog(behind.place().offset());
         while (!backlog.isFinished() && backlog.next() < behind.end()) {
-            if (!addBatches(behind, backlog)) {
+            if (!addBatches(behind, backlog, budget)) {
                 return NOT_READ;
             }
         }
-        budget.bytes -= backlog.bytes();
         long validUpTo = backlog.isFinished() ? Long.MAX_VALUE : behind.end();
         long oldest = backlog.firstUnread();
         if (oldest >= behind.end()) {
@@ -209,15 +208,14 @@ final class LagReader {
     }
 
     /// @return false if the log cannot be read there now
-    private boolean addBatches(Behind behind, Backlog backlog) throws IOException {
+    private boolean addBatches(Behind behind, Backlog backlog, Budget budget) throws IOException {
         int maxBytes = Backlog.WINDOW_BYTES - backlog.bytes();
         Partition replica = behind.replica();
         if (replica == null || backlog.next() >= replica.log().view().logEndOffset()) {
-            return leaders.lend(
-                    behind.place().partition(),
-                    backlog.next(),
-                    maxBytes,
-                    batches -> backlog.add(batches, behind.end()));
+            return leaders.lend(behind.place().partition(), backlog.next(), maxBytes, batches -> {
+                budget.bytes -= batches.remaining();
+                backlog.add(batches, behind.end());
+            });
         }
         if (!(replica.log().read(backlog.next(), maxBytes, behind.end(), false)
                 instanceof ReadOutcome.Slice(LogSlice slice))) {
@@ -226,6 +224,7 @@ final class LagReader {
         try {
             var batches = ByteBuffer.allocate(slice.sizeInBytes());
             slice.read(batches);
+            budget.bytes -= slice.sizeInBytes();
             backlog.add(batches.flip(), behind.end());
             return true;
         } finally {
