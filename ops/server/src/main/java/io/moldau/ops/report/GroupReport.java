@@ -68,7 +68,13 @@ public record GroupReport(Group group, List<Position> positions) {
     /// @param end -1 if it is not known
     /// @param member whose partition it is, `-` if nobody's; in a share group several, separated by commas
     /// @param lag -1 if it is not known
-    public record Position(TopicPartition partition, long committed, long end, String member, long lag) {}
+    public record Position(TopicPartition partition, long committed, long end, String member, long lag) {
+
+        /// With every offset up to the end as lag.
+        public Position(TopicPartition partition, long committed, long end, String member) {
+            this(partition, committed, end, member, committed < 0 || end < 0 ? -1 : Math.max(0, end - committed));
+        }
+    }
 
     /// @param ends as far as they are known
     public static GroupReport of(Group group, Map<TopicPartition, Long> ends) {

@@ -30,6 +30,10 @@ public final class ClusterGroups {
     public record Entry(
             GroupReport.Group group, GroupLags.Group lags, Map<TopicPartition, Long> still, boolean described) {
 
+        public Entry(GroupReport.Group group, GroupLags.Group lags, Map<TopicPartition, Long> still) {
+            this(group, lags, still, true);
+        }
+
         /// The same as a report.
         public GroupReport report() {
             Map<TopicPartition, Long> ends = new HashMap<>();
