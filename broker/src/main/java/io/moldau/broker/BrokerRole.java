@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.net.NettyServer;
@@ -58,7 +59,7 @@ final class BrokerRole {
                 base.network(),
                 base.loops(),
                 assembly.router(base.routes(requests)),
-                NodeRequestHandler.NONE,
+                new OperatorRequests(node.platform().controller(), NodeRequestHandler.NONE),
                 base.quotas(),
                 node.settings().connectionRates(node.resolver(), node::image, node.background()),
                 requests,

@@ -10,6 +10,7 @@ import io.moldau.broker.controller.ControllerRequests;
 import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.controller.ListenerProbe;
+import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.controller.PeerRaftTransport;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.LateController;
@@ -161,8 +162,15 @@ final class ControllerRole implements AutoCloseable {
                 base.network().withRequestsOfAtLeast(ControllerRequests.MIN_FRAME_LIMIT_BYTES),
                 base.loops(),
                 router,
-                new ControllerRequests(
-                        config.nodeId(), channel, raft(), this::clusterId, this::connectionEnded, services.time()),
+                new OperatorRequests(
+                        base.context().platform().controller(),
+                        new ControllerRequests(
+                                config.nodeId(),
+                                channel,
+                                raft(),
+                                this::clusterId,
+                                this::connectionEnded,
+                                services.time())),
                 base.quotas(),
                 // Voters and brokers come here; they must not be kept waiting.
                 ConnectionRates.unlimited(),

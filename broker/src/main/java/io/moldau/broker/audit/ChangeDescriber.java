@@ -91,6 +91,13 @@ final class ChangeDescriber {
             case REMOVE_DELEGATION_TOKEN ->
                 new Described(
                         "delegation token " + record.getRemoveDelegationToken().getTokenId(), "valid", null);
+            case BROKER_MODE -> {
+                int id = record.getBrokerMode().getBrokerId();
+                yield new Described(
+                        "mode of node " + id,
+                        before.cluster().mode(id).describe(),
+                        after.cluster().mode(id).describe());
+            }
             case UNREGISTER_BROKER ->
                 new Described("broker " + record.getUnregisterBroker().getBrokerId(), "registered", null);
             case UNREGISTER_CONTROLLER ->

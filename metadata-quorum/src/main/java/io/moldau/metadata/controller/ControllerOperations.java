@@ -1,6 +1,7 @@
 package io.moldau.metadata.controller;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
 /// The table of everything that the active controller can be asked to do. An operation is built at its first
 /// request. Any thread.
@@ -54,6 +55,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 public final class ControllerOperations {
@@ -117,10 +119,12 @@ public final class ControllerOperations {
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 
     /// @param call null if the request is not one of the nodes' own
+    /// @param operatorRight what an operator needs on the cluster; null if operators do not send the call
     private record Row<Q, R>(
             String name,
             Class<?> request,
             @Nullable NodeCall<?, ?> call,
+            @Nullable AclOperation operatorRight,
             Function<ControllerParts, ControllerOperation<Q, R>> build) {}
 
     record Named<Q, R>(String name, ControllerOperation<Q, R> operation) {}
@@ -134,10 +138,32 @@ public final class ControllerOperations {
 
     /// The operations that nodes ask for by a call of their own.
     public static List<NodeCall<?, ?>> calls() {
-        return TABLE.stream()
+        Stream<NodeCall<?, ?>> own = TABLE.stream()
+                .filter(row -> row.operatorRight() == null)
                 .<NodeCall<?, ?>>map(Row::call)
-                .filter(Objects::nonNull)
-                .toList();
+                .filter(Objects::nonNull);
+        return Stream.concat(own, Stream.of(OperatorCalls.OPERATE)).toList();
+    }
+
+    /// What an operator needs on the cluster for the call with this key; null if operators have no such call.
+    public static @Nullable AclOperation operatorRight(int key) {
+        Row<?, ?> row = operatorRow(key);
+        return row == null ? null : row.operatorRight();
+    }
+
+    static @Nullable NodeCall<?, ?> operatorCall(int key) {
+        Row<?, ?> row = operatorRow(key);
+        return row == null ? null : row.call();
+    }
+
+    private static @Nullable Row<?, ?> operatorRow(int key) {
+        for (Row<?, ?> row : TABLE) {
+            NodeCall<?, ?> call = row.call();
+            if (row.operatorRight() != null && call != null && call.key() == key) {
+                return row;
+            }
+        }
+        return null;
     }
 
     /// The operation for a request, or null if there is none. The caller knows the type of its response.
@@ -159,12 +185,19 @@ public final class ControllerOperations {
 
     private static <Q, R> Row<Q, R> row(
             String name, Class<Q> request, Function<ControllerParts, ControllerOperation<Q, R>> build) {
-        return new Row<>(name, request, null, build);
+        return new Row<>(name, request, null, null, build);
     }
 
     private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> row(
             NodeCall<Q, R> call, Function<ControllerParts, ControllerOperation<Q, R>> build) {
-        return new Row<>(call.name(), call.emptyRequest().getClass(), call, build);
+        return new Row<>(call.name(), call.emptyRequest().getClass(), call, null, build);
+    }
+
+    /// For one of the [OperatorCalls].
+    @SuppressWarnings("UnusedMethod")
+    private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> operator(
+            NodeCall<Q, R> call, AclOperation right, Function<ControllerParts, ControllerOperation<Q, R>> build) {
+        return new Row<>(call.name(), call.emptyRequest().getClass(), call, right, build);
     }
 
     /// For an operation that only plans, and by which clients add to the metadata: it is refused when memory is

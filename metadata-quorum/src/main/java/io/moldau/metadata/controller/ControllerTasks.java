@@ -4,6 +4,7 @@ import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 /// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
+import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,11 @@ final class ControllerTasks {
     ControllerTasks(ControllerParts parts, OperationQueue queue) {
         this.table = List.of(
                 // Before the balance, which gives nothing to a replica whose disk is full.
-                leaveFullDirectories(parts), balanceLeaders(parts), expireDelegationTokens(parts), noOp(parts, queue));
+                leaveFullDirectories(parts),
+                vacateBrokers(parts),
+                balanceLeaders(parts),
+                expireDelegationTokens(parts),
+                noOp(parts, queue));
         this.dueNanos = new long[table.size()];
         this.queue = queue;
         this.time = parts.time();
@@ -65,6 +70,18 @@ final class ControllerTasks {
                                 brokerId,
                                 partitions);
                     });
+                    return false;
+                });
+    }
+
+    private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {
+        return new ControllerTask<>(
+                "vacateBrokers", 0, 0, VacateBrokers::isNeeded, new VacateBrokers(p.settings())::plan, moved -> {
+                    if (moved > 0) {
+                        LOG.info(
+                                "leaders moved away from brokers that are draining, slow or stopping: partitions={}",
+                                moved);
+                    }
                     return false;
                 });
     }

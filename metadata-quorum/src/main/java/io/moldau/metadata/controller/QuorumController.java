@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
 /// The controller of one node. It is active only while its node leads the metadata quorum.
@@ -18,6 +19,8 @@ import io.moldau.metadata.controller.op.RegisterController;
 import io.moldau.metadata.event.EventLoop;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.message.OperateResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumListener;
 import io.moldau.metadata.quorum.QuorumState;
@@ -158,7 +161,31 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
     @Override
     public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
             ControllerContext context, NodeCall<Q, R> call, Q request) {
-        return submit(context, request);
+        return request instanceof OperateRequest operate
+                ? operate(context, operate).thenApply(call::asResponse)
+                : submit(context, request);
+    }
+
+    private CompletableFuture<OperateResponse> operate(ControllerContext context, OperateRequest envelope) {
+        NodeCall<?, ?> call = ControllerOperations.operatorCall(envelope.getCall());
+        if (call == null) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    Errors.UNSUPPORTED_VERSION,
+                    "The active controller has no operator request " + envelope.getCall() + ". Upgrade it."));
+        }
+        MessageLite request;
+        try {
+            request = call.parseRequest(envelope.getBody().asReadOnlyByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(
+                    new ApiException(Errors.INVALID_REQUEST, call + " cannot be read: " + e.getMessage()));
+        }
+        var operator = new ControllerContext(
+                envelope.getPrincipal(), envelope.getClientAddress(), (short) 0, context.deadlineNanos());
+        return this.<MessageLite, MessageLite>submit(operator, request)
+                .thenApply(response -> OperateResponse.newBuilder()
+                        .setBody(response.toByteString())
+                        .build());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.moldau.metadata.image;
 
 import io.moldau.common.Invariant;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.record.BrokerModeRecord;
 import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -20,15 +21,31 @@ import org.pcollections.TreePMap;
 /// @param clusterId what clients see; zero before the first record
 /// @param incarnation drawn when the log was created
 /// @param lastBrokerEpoch the highest broker epoch ever given out
+/// @param modeMap the nodes whose mode is not the default
 public record ClusterImage(
         Uuid clusterId,
         Uuid incarnation,
         PSortedMap<Integer, BrokerRegistration> brokerMap,
         PSortedMap<Integer, ControllerRegistration> controllerMap,
-        long lastBrokerEpoch) {
+        long lastBrokerEpoch,
+        PSortedMap<Integer, BrokerMode> modeMap) {
 
     public static final ClusterImage EMPTY =
             new ClusterImage(Uuid.ZERO, Uuid.ZERO, TreePMap.empty(), TreePMap.empty(), 0);
+
+    /// With every node in the default mode.
+    public ClusterImage(
+            Uuid clusterId,
+            Uuid incarnation,
+            PSortedMap<Integer, BrokerRegistration> brokerMap,
+            PSortedMap<Integer, ControllerRegistration> controllerMap,
+            long lastBrokerEpoch) {
+        this(clusterId, incarnation, brokerMap, controllerMap, lastBrokerEpoch, TreePMap.empty());
+    }
+
+    public BrokerMode mode(int nodeId) {
+        return modeMap.getOrDefault(nodeId, BrokerMode.DEFAULT);
+    }
 
     public @Nullable BrokerRegistration broker(int id) {
         return brokerMap.get(id);
@@ -79,7 +96,8 @@ public record ClusterImage(
                 MetadataRecords.uuid(record.getIncarnation()),
                 brokerMap,
                 controllerMap,
-                lastBrokerEpoch);
+                lastBrokerEpoch,
+                modeMap);
     }
 
     ClusterImage with(RegisterControllerRecord record) {
@@ -88,12 +106,18 @@ public record ClusterImage(
                 incarnation,
                 brokerMap,
                 controllerMap.plus(record.getControllerId(), ControllerRegistration.from(record)),
-                lastBrokerEpoch);
+                lastBrokerEpoch,
+                modeMap);
     }
 
     ClusterImage with(UnregisterControllerRecord record) {
         return new ClusterImage(
-                clusterId, incarnation, brokerMap, controllerMap.minus(record.getControllerId()), lastBrokerEpoch);
+                clusterId,
+                incarnation,
+                brokerMap,
+                controllerMap.minus(record.getControllerId()),
+                lastBrokerEpoch,
+                modeMap);
     }
 
     ClusterImage with(RegisterBrokerRecord record) {
@@ -111,12 +135,25 @@ public record ClusterImage(
         return withBrokers(brokerMap.plus(record.getBrokerId(), broker.merge(record)), lastBrokerEpoch);
     }
 
+    ClusterImage with(BrokerModeRecord record) {
+        BrokerMode mode = BrokerMode.from(record);
+        int id = record.getBrokerId();
+        return new ClusterImage(
+                clusterId,
+                incarnation,
+                brokerMap,
+                controllerMap,
+                lastBrokerEpoch,
+                mode.equals(BrokerMode.DEFAULT) ? modeMap.minus(id) : modeMap.plus(id, mode));
+    }
+
     ClusterImage withLastBrokerEpoch(long epoch) {
         return withBrokers(brokerMap, epoch);
     }
 
     private ClusterImage withBrokers(PSortedMap<Integer, BrokerRegistration> brokers, long epoch) {
-        return new ClusterImage(clusterId, incarnation, brokers, controllerMap, Math.max(lastBrokerEpoch, epoch));
+        return new ClusterImage(
+                clusterId, incarnation, brokers, controllerMap, Math.max(lastBrokerEpoch, epoch), modeMap);
     }
 
     private BrokerRegistration registered(int brokerId, long epoch) {

@@ -112,6 +112,7 @@ public final class MetadataDelta {
             case UNREGISTER_CONTROLLER -> cluster = cluster.with(record.getUnregisterController());
             case REGISTER_BROKER -> cluster = cluster.with(record.getRegisterBroker());
             case UNREGISTER_BROKER -> cluster = cluster.with(record.getUnregisterBroker());
+            case BROKER_MODE -> cluster = cluster.with(record.getBrokerMode());
             case BROKER_REGISTRATION_CHANGE -> cluster = cluster.with(record.getBrokerRegistrationChange());
             case TOPIC -> topics.replay(record.getTopic());
             case PARTITION -> topics.replay(record.getPartition());

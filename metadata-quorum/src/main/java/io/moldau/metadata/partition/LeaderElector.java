@@ -11,7 +11,7 @@ public final class LeaderElector {
     public enum Mode {
         /// The preferred replica if it can lead and has room; else as [#ONLINE].
         PREFERRED,
-        /// A leader without room gives way to a replica that is in sync and has some; else as [#ONLINE].
+        /// A leader that lacks disk space or should not lead gives way to a better in-sync replica; else as [#ONLINE].
         ROOM,
         /// A leader that can lead stays; else the first replica that is in sync or, if none is, an eligible leader.
         ONLINE,
@@ -33,6 +33,7 @@ public final class LeaderElector {
     ///     (see [ReportedLogs]), or [PartitionRegistration#NO_LEADER]
     /// @param active whether a broker may lead at all
     /// @param room whether a broker takes records of clients where it has the partition
+    /// @param wanted false for a broker that is draining, slow or about to stop
     public record Candidates(
             int leader,
             List<Integer> replicas,
@@ -40,7 +41,24 @@ public final class LeaderElector {
             List<Integer> elr,
             int lastKnownLeader,
             IntPredicate active,
-            IntPredicate room) {
+            IntPredicate room,
+            IntPredicate wanted) {
+
+        /// Every broker should lead.
+        public Candidates(
+                int leader,
+                List<Integer> replicas,
+                List<Integer> isr,
+                List<Integer> elr,
+                int lastKnownLeader,
+                IntPredicate active,
+                IntPredicate room) {
+            this(leader, replicas, isr, elr, lastKnownLeader, active, room, _ -> true);
+        }
+
+        private boolean isFirstChoice(int id) {
+            return wanted.test(id) && isCleanWithRoom(id);
+        }
 
         private boolean isClean(int id) {
             return active.test(id) && (isr.contains(id) || (isr.isEmpty() && elr.contains(id)));
@@ -55,13 +73,21 @@ public final class LeaderElector {
 
     public static Choice choose(Candidates candidates, Mode mode) {
         List<Integer> replicas = candidates.replicas();
-        if (mode == Mode.PREFERRED && !replicas.isEmpty() && candidates.isCleanWithRoom(replicas.getFirst())) {
+        if (mode == Mode.PREFERRED && !replicas.isEmpty() && candidates.isFirstChoice(replicas.getFirst())) {
             return new Choice(replicas.getFirst(), false);
         }
         int leader = candidates.leader();
         boolean mayStay =
                 leader != PartitionRegistration.NO_LEADER && replicas.contains(leader) && candidates.isClean(leader);
-        if (mayStay && (mode != Mode.ROOM || candidates.room().test(leader))) {
+        if (mayStay && (mode != Mode.ROOM || candidates.isFirstChoice(leader))) {
+            return new Choice(leader, false);
+        }
+        for (int id : replicas) {
+            if (candidates.isFirstChoice(id)) {
+                return new Choice(id, false);
+            }
+        }
+        if (mayStay && candidates.room().test(leader)) {
             return new Choice(leader, false);
         }
         for (int id : replicas) {

@@ -174,7 +174,15 @@ public final class PartitionChange {
         // An unclean election does not wait for a report.
         IntPredicate candidate = id -> mayLead(id) && (mode == LeaderElector.Mode.UNCLEAN || !reported.awaits(id));
         LeaderElector.Choice choice = LeaderElector.choose(
-                new LeaderElector.Candidates(partition.leader(), replicas, isr, elr, best, candidate, this::hasRoom),
+                new LeaderElector.Candidates(
+                        partition.leader(),
+                        replicas,
+                        isr,
+                        elr,
+                        best,
+                        candidate,
+                        this::hasRoom,
+                        rules.directories()::shouldLead),
                 mode);
         return choice.unclean() && choice.leader() != best
                 ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)

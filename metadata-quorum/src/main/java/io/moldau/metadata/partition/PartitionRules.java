@@ -35,6 +35,11 @@ public record PartitionRules(
         default boolean hasRoom(int brokerId, Uuid directory) {
             return true;
         }
+
+        /// False for a broker that should lead only where no other in-sync replica can.
+        default boolean shouldLead(int brokerId) {
+            return true;
+        }
     }
 
     /// No broker reports its logs.

@@ -1,6 +1,7 @@
 package io.moldau.metadata.record;
 
 import static io.moldau.common.MoldauVersion.LEVEL_0;
+import static io.moldau.common.MoldauVersion.LEVEL_2;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -149,7 +150,22 @@ final class FormatTable {
                     "ControllerStatus",
                     "controller key cluster_id incarnation fixed_voters has_log current_term last_term last_index"
                             + " committed_term committed_index evidence listening may_found founding_ordered others"
-                            + " started_ms started_nanos searching to_own_address highest_level"));
+                            + " started_ms started_nanos searching to_own_address highest_level"),
+
+            // Level 2: changes of the quorum
+
+            // Level 2: recovery of the quorum
+
+            // Level 2: the balancer
+
+            // Level 2: operators' requests and broker modes
+            row(LEVEL_2, "MetadataRecord", "broker_mode"),
+            row(
+                    LEVEL_2,
+                    "BrokerModeRecord",
+                    "broker_id draining removed maintenance_until_ms maintenance_process slow removed_directories"),
+            row(LEVEL_2, "OperateRequest", "call body principal client_address seen"),
+            row(LEVEL_2, "OperateResponse", "body"));
 
     private FormatTable() {}
 

@@ -1,6 +1,7 @@
 package io.moldau.metadata.image;
 
 import com.google.protobuf.ByteString;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.acl.AclEntry;
 import io.moldau.common.acl.AclOperation;
@@ -46,7 +47,7 @@ public final class RandomRecords {
     public List<MetadataRecord> next(MetadataImage image) {
         List<TopicImage> topics = new ArrayList<>(image.topics().topics());
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(17)) {
             case 0, 1 -> newTopic(image);
             case 2 -> topics.isEmpty() ? List.of() : List.of(remove(pick(topics)));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
@@ -63,6 +64,7 @@ public final class RandomRecords {
             case 12 -> List.of(credential(image));
             case 13 -> List.of(quota());
             case 14 -> List.of(token(image));
+            case 15 -> List.of(mode(image));
             default ->
                 List.of(MetadataRecords.of(FeatureLevelRecord.newBuilder()
                         .setName("feature-" + random.nextInt(3))
@@ -223,5 +225,21 @@ public final class RandomRecords {
                 .setBrokerEpoch(broker.epoch())
                 .setFenced(random.nextBoolean())
                 .build());
+    }
+
+    private MetadataRecord mode(MetadataImage image) {
+        if (!image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)) {
+            return MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                    .setName(MoldauVersion.FEATURE)
+                    .setLevel(MoldauVersion.LATEST.level())
+                    .build());
+        }
+        BrokerMode mode = switch (random.nextInt(4)) {
+            case 0 -> BrokerMode.DEFAULT;
+            case 1 -> BrokerMode.removed(List.of(Uuid.random(random)));
+            case 2 -> BrokerMode.DEFAULT.withMaintenance(1 + random.nextInt(100), Uuid.random(random));
+            default -> BrokerMode.DEFAULT.withState(BrokerMode.State.DRAINING).withSlow(random.nextBoolean());
+        };
+        return mode.toRecord(random.nextInt(BROKERS));
     }
 }

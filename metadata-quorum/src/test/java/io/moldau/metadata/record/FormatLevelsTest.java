@@ -12,6 +12,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.ControllerStatusProto;
+import io.moldau.metadata.message.OperatorProto;
 import io.moldau.metadata.message.QuorumProto;
 import io.moldau.metadata.record.FormatLevels.Need;
 import io.moldau.metadata.record.FormatLevels.Row;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.Test;
 class FormatLevelsTest {
 
     private static final List<FileDescriptor> FILES = List.of(
-            MetadataRecordsProto.getDescriptor(), QuorumProto.getDescriptor(), ControllerStatusProto.getDescriptor());
+            MetadataRecordsProto.getDescriptor(),
+            QuorumProto.getDescriptor(),
+            ControllerStatusProto.getDescriptor(),
+            OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
     private static final Map<MoldauVersion, Long> RELEASED = Map.of(LEVEL_0, 379L, LEVEL_1, 0L);

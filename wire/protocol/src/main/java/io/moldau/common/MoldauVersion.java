@@ -11,7 +11,10 @@ public enum MoldauVersion {
     /// it.
     LEVEL_0,
     /// Files carry format versions, and data directories the level.
-    LEVEL_1;
+    LEVEL_1,
+
+    /// Broker modes, operators' requests, the balancer, changes of every quorum and its recovery.
+    LEVEL_2;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -20,7 +23,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_1;
+    public static final MoldauVersion LATEST = LEVEL_2;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -118,7 +118,7 @@ public final class AlterPartitionReassignments {
             List<Integer> target,
             boolean allowReplicationFactorChange,
             PartitionChange change) {
-        Placement.checkManual(image.cluster(), target, 0);
+        Placement.checkManual(image.cluster(), target, 0, partition.replicas());
         int factor = without(partition.replicas(), partition.removingReplicas()).size();
         if (!allowReplicationFactorChange && target.size() != factor) {
             throw new ApiException(

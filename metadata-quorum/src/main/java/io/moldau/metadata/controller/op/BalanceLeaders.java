@@ -62,6 +62,7 @@ public final class BalanceLeaders {
         return partition.leader() != preferred
                 && partition.isr().contains(preferred)
                 && image.cluster().isActive(preferred)
+                && image.cluster().mode(preferred).shouldLead()
                 && image.cluster().hasRoom(preferred, partition.directory(preferred));
     }
 }

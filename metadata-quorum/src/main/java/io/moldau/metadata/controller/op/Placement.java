@@ -23,7 +23,7 @@ final class Placement {
         for (BrokerRegistration broker : cluster.brokers()) {
             // One that has stopped counts as any other that is down, or no topic could be made during a restart.
             boolean leaving = broker.inControlledShutdown() && !broker.fenced();
-            if (!leaving && broker.takesReplicas()) {
+            if (!leaving && broker.takesReplicas() && cluster.mode(broker.id()).takesReplicas()) {
                 usable.add(new ReplicaPlacer.UsableBroker(broker.id(), broker.rack(), broker.fenced()));
             }
         }
@@ -34,6 +34,12 @@ final class Placement {
     ///
     /// @param replicationFactor what the list's length has to be, or 0 if any will do
     static void checkManual(ClusterImage cluster, List<Integer> replicas, int replicationFactor) {
+        checkManual(cluster, replicas, replicationFactor, List.of());
+    }
+
+    /// @param current the replicas that the partition has; a draining broker may keep its own
+    static void checkManual(
+            ClusterImage cluster, List<Integer> replicas, int replicationFactor, List<Integer> current) {
         if (replicas.isEmpty()) {
             throw invalid("A list of replicas is empty. Name at least one broker.");
         }
@@ -47,6 +53,11 @@ final class Placement {
             if (!broker.takesReplicas()) {
                 throw invalid(
                         "Broker " + id + " can take no replica: all its log directories are cordoned. Name another.");
+            }
+            if (!cluster.mode(id).takesReplicas() && !current.contains(id)) {
+                throw invalid("Broker " + id
+                        + " is draining, so it can take no replica. Name another, or run 'moldau brokers undrain " + id
+                        + "'.");
             }
             if (!seen.add(id)) {
                 throw invalid("A list of replicas has broker " + id + " more than once. Name different brokers.");

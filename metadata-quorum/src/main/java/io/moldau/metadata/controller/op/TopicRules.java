@@ -53,6 +53,11 @@ final class TopicRules {
         public boolean hasRoom(int brokerId, Uuid directory) {
             return cluster.hasRoom(brokerId, directory);
         }
+
+        @Override
+        public boolean shouldLead(int brokerId) {
+            return cluster.mode(brokerId).shouldLead();
+        }
     }
 
     /// Whether replicas of the topic are known to have on disk what they have acknowledged.

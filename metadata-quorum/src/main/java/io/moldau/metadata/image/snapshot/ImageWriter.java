@@ -104,6 +104,7 @@ public final class ImageWriter {
         for (BrokerRegistration broker : image.cluster().brokers()) {
             to.accept(MetadataRecords.of(broker.toRecord()));
         }
+        image.cluster().modeMap().forEach((id, mode) -> to.accept(mode.toRecord(id)));
         if (image.cluster().lastBrokerEpoch() != 0) {
             to.accept(MetadataRecords.of(CountersRecord.newBuilder()
                     .setLastBrokerEpoch(image.cluster().lastBrokerEpoch())

@@ -1,10 +1,13 @@
 package io.moldau.ops.cli;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.broker.config.MoldauKeys;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.SystemTime;
 import io.moldau.log.space.SpaceMarks;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -85,7 +88,10 @@ final class AdminCluster implements Cluster {
     private final AdminGroups groups;
     private final UnreadRecords unread;
 
-    private AdminCluster(Admin admin, AdminCalls calls, UnreadRecords unread) {
+    private final OperatorClient operator;
+
+    private AdminCluster(Properties properties, Admin admin, AdminCalls calls, UnreadRecords unread) {
+        this.operator = new OperatorClient(properties, calls, this::operatorNodes, new SystemTime());
         this.unread = unread;
         this.admin = admin;
         this.calls = calls;
@@ -97,6 +103,7 @@ final class AdminCluster implements Cluster {
         return Bootstrap.made(
                 properties,
                 () -> new AdminCluster(
+                        properties,
                         Admin.create(properties),
                         Bootstrap.calls(properties, machine),
                         new UnreadRecords(properties, new SystemTime())));
@@ -105,6 +112,26 @@ final class AdminCluster implements Cluster {
     @Override
     public String id() {
         return calls.get("the cluster's description", admin.describeCluster().clusterId());
+    }
+
+    @Override
+    public <Q extends MessageLite, R extends MessageLite> R operate(NodeCall<Q, R> call, Q request) {
+        return operator.call(call, request);
+    }
+
+    /// A node that does not know a request closes the connection, so the release is checked first.
+    private Collection<org.apache.kafka.common.Node> operatorNodes() {
+        var supported = calls.get(
+                        "the cluster's features", admin.describeFeatures().featureMetadata())
+                .supportedFeatures()
+                .get(MoldauVersion.FEATURE);
+        if (supported == null || supported.maxVersion() < MoldauVersion.LEVEL_2.level()) {
+            throw new ToolException(
+                    "A node at " + calls.asked()
+                            + " is Apache Kafka or an older release of Moldau, and does not support this command.",
+                    "Upgrade all nodes, then run 'moldau upgrade finalize'.");
+        }
+        return calls.get("the cluster's description", admin.describeCluster().nodes());
     }
 
     @Override
@@ -621,6 +648,7 @@ final class AdminCluster implements Cluster {
 
     @Override
     public void close() {
+        operator.close();
         unread.close();
         admin.close(Duration.ZERO);
     }

@@ -1,7 +1,9 @@
 package io.moldau.ops.cli;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -31,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 public interface Cluster extends AutoCloseable {
 
     String id();
+
+    /// Sends one of the [io.moldau.metadata.controller.OperatorCalls] to the active controller.
+    default <Q extends MessageLite, R extends MessageLite> R operate(NodeCall<Q, R> call, Q request) {
+        throw new ToolException(
+                "This cluster does not serve the request " + call.name() + ".", "Use a Moldau cluster.");
+    }
 
     // ---- The quorum.
 

@@ -1,0 +1,95 @@
+package io.moldau.metadata.image;
+
+import io.moldau.common.Uuid;
+import io.moldau.metadata.record.BrokerModeRecord;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import java.util.List;
+
+/// What operators and the controller want of a node. It is not part of the registration, which every restart
+/// replaces.
+///
+/// @param maintenanceUntilMs the end of a permission to stop, by the controller's clock; 0 if there is none
+/// @param maintenanceProcess the process that got that permission
+/// @param slow whether the balancer found its disks slow
+/// @param removedDirectories the log directories that a removed broker had
+public record BrokerMode(
+        State state, long maintenanceUntilMs, Uuid maintenanceProcess, boolean slow, List<Uuid> removedDirectories) {
+
+    public static final BrokerMode DEFAULT = new BrokerMode(State.ACTIVE, 0, Uuid.ZERO, false, List.of());
+
+    public enum State {
+        ACTIVE,
+        /// Its replicas move to other brokers, and it gets no new ones.
+        DRAINING,
+        /// It may not register with the directories that it had.
+        REMOVED
+    }
+
+    public static BrokerMode from(BrokerModeRecord record) {
+        State state = record.getRemoved() ? State.REMOVED : record.getDraining() ? State.DRAINING : State.ACTIVE;
+        return new BrokerMode(
+                state,
+                record.getMaintenanceUntilMs(),
+                MetadataRecords.uuid(record.getMaintenanceProcess()),
+                record.getSlow(),
+                record.getRemovedDirectoriesList().stream()
+                        .map(MetadataRecords::uuid)
+                        .toList());
+    }
+
+    public MetadataRecord toRecord(int brokerId) {
+        BrokerModeRecord.Builder record = BrokerModeRecord.newBuilder()
+                .setBrokerId(brokerId)
+                .setDraining(state == State.DRAINING)
+                .setRemoved(state == State.REMOVED)
+                .setMaintenanceUntilMs(maintenanceUntilMs)
+                .setMaintenanceProcess(MetadataRecords.id(maintenanceProcess))
+                .setSlow(slow);
+        removedDirectories.forEach(directory -> record.addRemovedDirectories(MetadataRecords.id(directory)));
+        return MetadataRecord.newBuilder().setBrokerMode(record).build();
+    }
+
+    public boolean inMaintenance() {
+        return maintenanceUntilMs != 0;
+    }
+
+    /// If false, the broker leads only partitions that no other in-sync replica can take.
+    public boolean shouldLead() {
+        return state == State.ACTIVE && !slow && !inMaintenance();
+    }
+
+    public boolean takesReplicas() {
+        return state == State.ACTIVE;
+    }
+
+    public BrokerMode withState(State next) {
+        return new BrokerMode(next, maintenanceUntilMs, maintenanceProcess, slow, List.of());
+    }
+
+    public BrokerMode withSlow(boolean next) {
+        return new BrokerMode(state, maintenanceUntilMs, maintenanceProcess, next, removedDirectories);
+    }
+
+    public BrokerMode withMaintenance(long untilMs, Uuid process) {
+        return new BrokerMode(state, untilMs, process, slow, removedDirectories);
+    }
+
+    public BrokerMode withoutMaintenance() {
+        return withMaintenance(0, Uuid.ZERO);
+    }
+
+    public static BrokerMode removed(List<Uuid> directories) {
+        return new BrokerMode(State.REMOVED, 0, Uuid.ZERO, false, List.copyOf(directories));
+    }
+
+    /// For people, such as `draining, slow`.
+    public String describe() {
+        String words = switch (state) {
+            case ACTIVE -> "active";
+            case DRAINING -> "draining";
+            case REMOVED -> "removed";
+        };
+        return words + (inMaintenance() ? ", maintenance" : "") + (slow ? ", slow" : "");
+    }
+}
