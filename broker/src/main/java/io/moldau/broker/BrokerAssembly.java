@@ -20,6 +20,7 @@ import io.moldau.broker.component.data.DataComponent;
 import io.moldau.broker.component.maintenance.MaintenanceComponent;
 import io.moldau.broker.component.replicas.ReplicaComponent;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
+import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.telemetry.TelemetryComponent;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
@@ -90,6 +91,7 @@ public final class BrokerAssembly {
                 shareDelivery,
                 new AdminComponent(node, base.admin(), logs, coordinators.topics(), replicas.hungUp(), certificates),
                 new TelemetryComponent(node, meters.clients()),
+                new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new MaintenanceComponent(node, logs));
 
         this.view = new NodeView.Broker(

@@ -38,6 +38,11 @@ record AuditedController(AuditTrail trail, ControllerMetrics others) implements 
     }
 
     @Override
+    public void silentBrokerFenced(int brokerId) {
+        others.silentBrokerFenced(brokerId);
+    }
+
+    @Override
     public void leadersLeftFullDirectories(int partitions) {
         others.leadersLeftFullDirectories(partitions);
     }

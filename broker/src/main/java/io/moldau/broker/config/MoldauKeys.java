@@ -34,6 +34,14 @@ public final class MoldauKeys {
                     + " implausible header, all of a connection that has sent an invalid one, and those"
                     + " whose topic needs it.");
 
+    public static final ConfigKey<Integer> BROKER_SILENCE_TIMEOUT_MS = ConfigKey.of(
+                    "moldau.broker.silence.timeout.ms", ConfigType.intAtLeast(-1))
+            .defaultTo(-1)
+            .describedAs(
+                    "After this long without replication traffic or a response to a probe, a broker reports another"
+                            + " as silent. The controller fences a broker that all its replication peers report. -1 is 2/9 of"
+                            + " `broker.session.timeout.ms` and at least 2,000; 0 turns reports off; other values count as at least 1,000.");
+
     public static final ConfigKey<Long> TAIL_CACHE_BYTES = ConfigKey.of(
                     "moldau.tail.cache.bytes", ConfigType.longAtLeast(-1))
             .defaultTo(-1L)
@@ -233,6 +241,7 @@ public final class MoldauKeys {
             KnownKey.used(PRODUCE_VALIDATION),
             KnownKey.used(DURABILITY).clusterWide(),
             KnownKey.used(FLUSH_THREADS),
+            KnownKey.used(BROKER_SILENCE_TIMEOUT_MS),
             KnownKey.used(LOG_DIR_PLACEMENT),
             KnownKey.used(TAIL_CACHE_BYTES),
             KnownKey.used(TAIL_CACHE_PARTITION_BYTES),

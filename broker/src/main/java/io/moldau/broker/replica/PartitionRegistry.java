@@ -40,6 +40,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Of partitions that go offline together, so many are named in the log.
     private static final int MOST_NAMED = 20;
 
+    private final PeerActivity peerActivity = new PeerActivity();
     private final int localId;
     private final LogDirs logs;
     private final Map<Path, Uuid> directoryIds;
@@ -119,6 +120,11 @@ public final class PartitionRegistry implements AutoCloseable {
     /// The node's clock.
     public Time time() {
         return services.time();
+    }
+
+    /// Which brokers have replicated with this one lately.
+    public PeerActivity peerActivity() {
+        return peerActivity;
     }
 
     public int localId() {

@@ -78,6 +78,12 @@ public final class BrokerHeartbeats {
         return session != null && session.epoch() == epoch && nowNanos - session.lastHeardNanos() < sessionNanos;
     }
 
+    /// The time since the broker's last heartbeat, or since its session began; 0 if it has none.
+    long ageNanos(int brokerId, long nowNanos) {
+        Session session = sessions.get(brokerId);
+        return session == null ? 0 : nowNanos - session.lastHeardNanos();
+    }
+
     /// Whether the broker has applied its own registration.
     public boolean isCaughtUp(int brokerId) {
         Session session = sessions.get(brokerId);

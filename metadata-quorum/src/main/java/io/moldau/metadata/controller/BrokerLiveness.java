@@ -14,9 +14,12 @@ import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.BrokerHeartbeatResponse;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.RegisterBrokerResponse;
+import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.message.ReportSilenceResponse;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.wire.message.UnregisterBrokerRequestData;
 import io.moldau.wire.message.UnregisterBrokerResponseData;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,7 @@ final class BrokerLiveness {
     private final CrashDetector crashes;
     private final BrokerWatch watch;
     private final BrokerProcesses processes = new BrokerProcesses();
+    private final SilenceReports silences = new SilenceReports();
     private final AtomicReference<ClusterImage> watched = new AtomicReference<>();
 
     private EventLoop.@Nullable Timer probeTimer;
@@ -96,6 +100,7 @@ final class BrokerLiveness {
         heartbeats.clear();
         crashes.clear();
         processes.clear();
+        silences.clear();
     }
 
     void close() {
@@ -234,6 +239,28 @@ final class BrokerLiveness {
                 return response;
             }
         };
+    }
+
+    ControllerOperation<ReportSilenceRequest, ReportSilenceResponse> silence() {
+        return (image, _, request) -> {
+            BrokerRegistration sender = image.cluster().broker(request.getBrokerId());
+            if (sender != null && sender.epoch() == request.getBrokerEpoch()) {
+                long now = time.nanoseconds();
+                int reportedIn = queue.epoch();
+                for (SilenceReports.Hung hung : silences.add(
+                        image, request, id -> TimeUnit.NANOSECONDS.toMillis(heartbeats.ageNanos(id, now)), now)) {
+                    queue.signal(() -> fenceHung(hung, reportedIn));
+                }
+            }
+            return ControllerResult.of(List.of(), ReportSilenceResponse.getDefaultInstance());
+        };
+    }
+
+    private void fenceHung(SilenceReports.Hung hung, int reportedIn) {
+        if (queue.isOpen() && queue.epoch() == reportedIn && isUnfenced(hung.brokerId(), hung.brokerEpoch())) {
+            metrics.silentBrokerFenced(hung.brokerId());
+            fence(hung.brokerId(), hung.brokerEpoch(), "it does not respond to brokers " + hung.witnesses());
+        }
     }
 
     // ---- Brokers that may have crashed.

@@ -20,6 +20,9 @@ public interface ControllerMetrics {
 
     default void brokerFenced(int brokerId) {}
 
+    /// A broker is fenced before the end of its session, because it does not respond to other brokers.
+    default void silentBrokerFenced(int brokerId) {}
+
     /// Leaderships were moved away from log directories whose disk is full.
     default void leadersLeftFullDirectories(int partitions) {}
 

@@ -12,6 +12,7 @@ import io.moldau.metadata.controller.op.AlterPartitionReassignments;
 import io.moldau.metadata.controller.op.AlterScramCredentials;
 import io.moldau.metadata.controller.op.AssignReplicasToDirs;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.controller.op.CreateAcls;
 import io.moldau.metadata.controller.op.CreatePartitions;
 import io.moldau.metadata.controller.op.CreateTopics;
@@ -19,6 +20,7 @@ import io.moldau.metadata.controller.op.DeleteAcls;
 import io.moldau.metadata.controller.op.DeleteTopics;
 import io.moldau.metadata.controller.op.ElectLeaders;
 import io.moldau.metadata.controller.op.ListPartitionReassignments;
+import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
 import io.moldau.metadata.image.MetadataImage;
@@ -113,8 +115,24 @@ public final class ControllerOperations {
                     "assignReplicasToDirs",
                     AssignReplicasToDirsRequestData.class,
                     p -> plain(new AssignReplicasToDirs(p.settings(), p.reports())::plan)),
+            operator(
+                    ChangeBroker.CALL,
+                    AclOperation.ALTER,
+                    p -> (image, _, request) ->
+                            ChangeBroker.plan(image, request, p.quorum().state().voters())),
+            operator(ChangeBroker.DESCRIBE, AclOperation.DESCRIBE, _ -> (image, _, _) -> ChangeBroker.describe(image)),
+            operator(
+                    PermitStop.CALL,
+                    AclOperation.ALTER,
+                    p -> (image, _, request) -> new PermitStop(p.settings())
+                            .plan(
+                                    image,
+                                    request,
+                                    p.quorum().describe(),
+                                    p.time().milliseconds())),
             row(RegisterBroker.CALL, p -> p.liveness().registration()),
             row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),
+            row(SilenceReports.CALL, p -> p.liveness().silence()),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 
@@ -194,7 +212,6 @@ public final class ControllerOperations {
     }
 
     /// For one of the [OperatorCalls].
-    @SuppressWarnings("UnusedMethod")
     private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> operator(
             NodeCall<Q, R> call, AclOperation right, Function<ControllerParts, ControllerOperation<Q, R>> build) {
         return new Row<>(call.name(), call.emptyRequest().getClass(), call, right, build);

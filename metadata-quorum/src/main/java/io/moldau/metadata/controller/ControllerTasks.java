@@ -4,6 +4,7 @@ import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 /// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
+import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.List;
@@ -24,6 +25,7 @@ final class ControllerTasks {
         this.table = List.of(
                 // Before the balance, which gives nothing to a replica whose disk is full.
                 leaveFullDirectories(parts),
+                endStopPermissions(parts),
                 vacateBrokers(parts),
                 balanceLeaders(parts),
                 expireDelegationTokens(parts),
@@ -72,6 +74,16 @@ final class ControllerTasks {
                     });
                     return false;
                 });
+    }
+
+    private static ControllerTask<Boolean> endStopPermissions(ControllerParts p) {
+        return new ControllerTask<>(
+                "endStopPermissions",
+                0,
+                0,
+                image -> !PermitStop.ended(image, p.time().milliseconds()).isEmpty(),
+                image -> ControllerResult.of(PermitStop.ended(image, p.time().milliseconds()), true),
+                _ -> false);
     }
 
     private static ControllerTask<Integer> vacateBrokers(ControllerParts p) {

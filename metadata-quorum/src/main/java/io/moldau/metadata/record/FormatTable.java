@@ -165,7 +165,17 @@ final class FormatTable {
                     "BrokerModeRecord",
                     "broker_id draining removed maintenance_until_ms maintenance_process slow removed_directories"),
             row(LEVEL_2, "OperateRequest", "call body principal client_address seen"),
-            row(LEVEL_2, "OperateResponse", "body"));
+            row(LEVEL_2, "OperateResponse", "body"),
+            row(LEVEL_2, "ChangeBrokerRequest", "broker_id action"),
+            row(LEVEL_2, "ChangeBrokerRequest.Action", "UNSPECIFIED DRAIN UNDRAIN REMOVE"),
+            row(LEVEL_2, "ChangeBrokerResponse", "changed"),
+            row(LEVEL_2, "DescribeModesRequest", ""),
+            row(LEVEL_2, "DescribeModesResponse", "modes"),
+            row(LEVEL_2, "PermitStopRequest", "node_id"),
+            row(LEVEL_2, "PermitStopResponse", "reasons blocked_partitions quorum_blocked"),
+            row(LEVEL_2, "ReportSilenceRequest", "broker_id broker_epoch silent timeout_ms heartbeat_interval_ms seen"),
+            row(LEVEL_2, "ReportSilenceRequest.SilentBroker", "broker_id broker_epoch silent_ms"),
+            row(LEVEL_2, "ReportSilenceResponse", ""));
 
     private FormatTable() {}
 

@@ -171,6 +171,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
         int replicaId = replicaId(context, request);
         if (replicaId >= 0) {
             context.exemptFromQuotas();
+            services.partitions().peerActivity().heard(replicaId);
         }
         // An answer that is larger than all the quota has room for would be held back for ever.
         Allowance quota = context.allowances().fetch();

@@ -7,6 +7,7 @@ import io.moldau.broker.replica.FollowerOutcome;
 import io.moldau.broker.replica.FollowerTerm;
 import io.moldau.broker.replica.Mailbox;
 import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PeerActivity;
 import io.moldau.broker.replica.fetch.FetcherState.BackOff;
 import io.moldau.broker.replica.fetch.FetcherState.Effect;
 import io.moldau.broker.replica.fetch.FetcherState.Phase;
@@ -79,6 +80,7 @@ final class ReplicaFetcher {
             LongSupplier brokerEpoch,
             LeaderEndpoints endpoints,
             HungUpBrokers hungUp,
+            PeerActivity activity,
             FetcherSettings settings,
             Time time,
             Timer timer,
@@ -555,6 +557,7 @@ final class ReplicaFetcher {
                 noAnswer(failure);
                 return;
             }
+            services.activity().heard(leaderId);
             FetchResponseData response = answer.response();
             Errors error = Errors.forCode(response.errorCode());
             switch (error) {

@@ -60,7 +60,16 @@ public final class ReplicaFetchers implements MetadataPublisher, AutoCloseable {
         this.partitions = partitions;
         this.fetchersPerLeader = settings.fetchersPerLeader();
         this.services = new ReplicaFetcher.Services(
-                partitions.localId(), brokerEpoch, endpoints, hungUp, settings, time, timer, background, faults);
+                partitions.localId(),
+                brokerEpoch,
+                endpoints,
+                hungUp,
+                partitions.peerActivity(),
+                settings,
+                time,
+                timer,
+                background,
+                faults);
     }
 
     @Override

@@ -54,7 +54,8 @@ public final class RegisterBroker {
         Uuid incarnation = MetadataRecords.uuid(request.getIncarnationId());
         BrokerRegistration existing = image.cluster().broker(brokerId);
         boolean sameProcess = existing != null && existing.incarnationId().equals(incarnation);
-        var records = new ArrayList<MetadataRecord>();
+        var records = new ArrayList<MetadataRecord>(
+                ChangeBroker.admit(image, brokerId, MetadataRecords.uuids(request.getLogDirsList())));
         long epoch = sameProcess && existing != null
                 ? existing.epoch()
                 : image.cluster().lastBrokerEpoch() + 1;

@@ -8,6 +8,10 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.SystemTime;
 import io.moldau.log.space.SpaceMarks;
 import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.image.BrokerMode;
+import io.moldau.metadata.message.DescribeModesRequest;
+import io.moldau.metadata.record.BrokerModeRecord;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -375,6 +379,38 @@ final class AdminCluster implements Cluster {
         calls.get(
                 "the change of replicas",
                 admin.alterPartitionReassignments(wanted).all());
+    }
+
+    @Override
+    public Map<TopicPartition, List<Integer>> reassignments() {
+        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
+        calls.get("the reassignments", admin.listPartitionReassignments().reassignments())
+                .forEach((partition, move) -> targets.put(
+                        new TopicPartition(partition.topic(), partition.partition()),
+                        move.replicas().stream()
+                                .filter(broker -> !move.removingReplicas().contains(broker))
+                                .toList()));
+        return targets;
+    }
+
+    @Override
+    public void cancelReassignment(TopicPartition partition) {
+        calls.get(
+                "the cancellation",
+                admin.alterPartitionReassignments(Map.of(theirs(partition), Optional.empty()))
+                        .all());
+    }
+
+    @Override
+    public Map<Integer, BrokerMode> modes() {
+        var level = calls.get("the cluster's features", admin.describeFeatures().featureMetadata())
+                .finalizedFeatures()
+                .get(MoldauVersion.FEATURE);
+        if (level == null || level.maxVersionLevel() < MoldauVersion.LEVEL_2.level()) {
+            return Map.of();
+        }
+        return operate(ChangeBroker.DESCRIBE, DescribeModesRequest.getDefaultInstance()).getModesList().stream()
+                .collect(Collectors.toMap(BrokerModeRecord::getBrokerId, BrokerMode::from));
     }
 
     // ---- Settings.

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.ops.report.GroupReport.Group;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -93,6 +94,20 @@ public interface Cluster extends AutoCloseable {
 
     /// Begins to move partitions to these replicas.
     void reassign(Map<TopicPartition, List<Integer>> replicas);
+
+    /// The target replicas of the partitions that are being reassigned.
+    default Map<TopicPartition, List<Integer>> reassignments() {
+        return Map.of();
+    }
+
+    default void cancelReassignment(TopicPartition partition) {
+        throw new ToolException("This cluster cannot cancel a reassignment.", "Use a Moldau cluster.");
+    }
+
+    /// The nodes that are draining, removed, slow or about to stop. Empty where the cluster has no modes.
+    default Map<Integer, BrokerMode> modes() {
+        return Map.of();
+    }
 
     // ---- Settings.
 

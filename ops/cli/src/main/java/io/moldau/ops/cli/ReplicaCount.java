@@ -26,7 +26,16 @@ final class ReplicaCount {
     /// @return only partitions that change
     static Map<TopicPartition, List<Integer>> change(
             String topic, Collection<Partition> partitions, List<Broker> brokers, int replicas) {
-        Map<Integer, Integer> load = new HashMap<>();
+        return change(topic, partitions, brokers, replicas, new HashMap<>());
+    }
+
+    /// @param load the replicas of each broker in the topics so far; this topic's are added
+    static Map<TopicPartition, List<Integer>> change(
+            String topic,
+            Collection<Partition> partitions,
+            List<Broker> brokers,
+            int replicas,
+            Map<Integer, Integer> load) {
         partitions.forEach(partition -> partition.replicas().forEach(broker -> load.merge(broker, 1, Integer::sum)));
         Map<Integer, String> racks = brokers.stream().collect(Collectors.toMap(Broker::id, Broker::rack));
         Map<TopicPartition, List<Integer>> changes = new LinkedHashMap<>();
@@ -36,6 +45,9 @@ final class ReplicaCount {
                 int last = wanted.stream()
                         .filter(broker -> !partition.isr().contains(broker))
                         .reduce((_, later) -> later)
+                        .or(() -> wanted.stream()
+                                .filter(broker -> !racks.containsKey(broker))
+                                .findFirst())
                         .orElse(wanted.getLast());
                 wanted.remove((Integer) last);
                 load.merge(last, -1, Integer::sum);

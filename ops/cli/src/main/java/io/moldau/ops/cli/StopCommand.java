@@ -1,14 +1,10 @@
 package io.moldau.ops.cli;
 
-import io.moldau.ops.json.JsonText;
-import io.moldau.ops.text.PlainText;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,8 +15,8 @@ import picocli.CommandLine.Option;
         description = {
             "Shuts down a node on this machine gracefully, as Ctrl-C does, and waits until it has" + " exited.",
             "",
-            "With --when-safe it first waits until the node reports that neither the quorum nor any"
-                    + " min.insync.replicas depends on it. The process that owns the admin listener gets"
+            "With --when-safe it first waits until the active controller grants the stop: neither the quorum nor any"
+                    + " min.insync.replicas may depend on the node, counting others with a grant as stopped. The process that owns the admin listener gets"
                     + " SIGTERM."
         },
         footer = {
@@ -33,8 +29,6 @@ import picocli.CommandLine.Option;
 final class StopCommand implements Callable<Integer> {
 
     private static final Duration STEP = Duration.ofSeconds(1);
-
-    private static final int MOST_REASONS = 3;
 
     private final ToolContext context;
 
@@ -72,9 +66,7 @@ final class StopCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         long process = process();
-        if (whenSafe) {
-            awaitSafe();
-        }
+        boolean granted = whenSafe && new SafeStop(context, node).await(timeoutSeconds);
         if (!context.machine().terminate(process)) {
             throw new ToolException(
                     "Process " + process + " cannot be signalled: it has exited, or belongs to another user.",
@@ -92,7 +84,10 @@ final class StopCommand implements Callable<Integer> {
             }
             context.machine().pause(STEP);
         }
-        context.print(json, Map.of("pid", process, "stopped", true), "The node (process " + process + ") has stopped.");
+        context.print(
+                json,
+                Map.of("pid", process, "stopped", true, "granted", granted),
+                "The node (process " + process + ") has stopped.");
         return ClusterCommand.DONE;
     }
 
@@ -113,52 +108,5 @@ final class StopCommand implements Callable<Integer> {
                     "Give the node's admin listener with --node, or its process with --pid.");
         }
         return listener.getAsLong();
-    }
-
-    private void awaitSafe() {
-        URI question = node.resolve("/safe-to-stop");
-        String told = "";
-        for (int second = 0; ; second++) {
-            Machine.Answer answer = context.machine().get(question);
-            if (answer.status() == 200) {
-                return;
-            }
-            if (answer.status() != 503) {
-                throw new ToolException(
-                        question + " does not report whether it is safe: "
-                                + (answer.status() == 0 ? answer.body() : "status " + answer.status()) + ".",
-                        "Check that this is the node's admin listener, which it prints at its start.");
-            }
-            String reasons = reasons(answer.body());
-            if (second >= timeoutSeconds) {
-                throw new ToolException(
-                        "It is not safe to stop the node, after " + timeoutSeconds + " s: " + reasons + ".",
-                        "'moldau doctor' shows what is wrong with the cluster. Without --when-safe the node is"
-                                + " stopped anyway.");
-            }
-            if (!reasons.equals(told)) {
-                context.note("not safe yet: " + reasons);
-                told = reasons;
-            }
-            context.machine().pause(STEP);
-        }
-    }
-
-    private static String reasons(String body) {
-        Object response;
-        try {
-            response = JsonText.read(body);
-        } catch (IllegalArgumentException e) {
-            // A proxy's own page says more than the parser's complaint.
-            response = null;
-        }
-        if (!(response instanceof Map<?, ?> members && members.get("reasons") instanceof List<?> reasons)) {
-            return PlainText.line(body.strip());
-        }
-        return PlainText.line(reasons.stream()
-                        .limit(MOST_REASONS)
-                        .map(String::valueOf)
-                        .collect(Collectors.joining("; ")))
-                + (reasons.size() > MOST_REASONS ? "; and more" : "");
     }
 }

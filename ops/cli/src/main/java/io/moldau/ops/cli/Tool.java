@@ -76,7 +76,8 @@ public final class Tool {
                 .addSubcommand(new TopicsCommand.Listing(context))
                 .addSubcommand(new TopicsCommand.Describe(context))
                 .addSubcommand(new TopicsCommand.Create(context))
-                .addSubcommand(new TopicsCommand.Alter(context))
+                .addSubcommand(new TopicsAlterCommand(context))
+                .addSubcommand(new TopicsMoveCommand(context))
                 .addSubcommand(new TopicsCommand.Delete(context))
                 .addSubcommand(new DeleteRecordsCommand(context));
         var configs = new CommandLine(new ConfigsCommand())

@@ -1,19 +1,12 @@
 package io.moldau.ops.cli;
 
-import io.moldau.common.TopicPartition;
 import io.moldau.ops.cli.Cluster.Setting;
-import io.moldau.ops.report.Picture.Broker;
-import io.moldau.ops.report.Picture.Partition;
 import io.moldau.ops.report.Picture.Topic;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /// `moldau topics`: what topics there are and how they are, and changes of them.
 @Command(
         name = "topics",
-        description = "Lists, describes, creates, changes and deletes topics.",
+        description = "Lists, describes, creates, changes, moves and deletes topics.",
         footer = {
             "",
             "Examples:",
@@ -45,20 +38,22 @@ final class TopicsCommand {
                 paramLabel = "N",
                 description = "The partition count; it cannot be reduced (default for a new topic: the cluster's"
                         + " num.partitions).")
-        private @Nullable Integer partitions;
+        @Nullable
+        Integer partitions;
 
         @Option(
                 names = {"-r", "--replication-factor"},
                 paramLabel = "N",
                 description = "Replicas per partition (default for a new topic: the cluster's"
                         + " default.replication.factor).")
-        private @Nullable Integer replicationFactor;
+        @Nullable
+        Integer replicationFactor;
 
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "KEY=VALUE",
                 description = "A setting of the topic; may be repeated.")
-        private Map<String, String> configs = Map.of();
+        Map<String, String> configs = Map.of();
     }
 
     /// `moldau topics list`
@@ -226,108 +221,6 @@ final class TopicsCommand {
                     Map.of("deleted", deleted),
                     deleted.isEmpty() ? "Nothing to delete." : "Deleted: " + String.join(", ", deleted) + ".");
             return DONE;
-        }
-    }
-
-    /// `moldau topics alter`
-    @Command(
-            name = "alter",
-            description = {
-                "Changes a topic: more partitions, another number of replicas, settings.",
-                "",
-                "Replicas are copied in the background; 'moldau topics describe' shows the progress."
-            },
-            footer = {
-                "",
-                "Examples:",
-                "  moldau topics alter orders -p 12",
-                "  moldau topics alter orders -r 3",
-                "  moldau topics alter orders -c retention.ms=3600000 --unset cleanup.policy"
-            })
-    static final class Alter extends ClusterCommand {
-
-        @Parameters(paramLabel = "TOPIC", description = "Its name.")
-        private String name = "";
-
-        @Mixin
-        private final Shape shape = new Shape();
-
-        @Option(names = "--unset", paramLabel = "KEY", description = "A setting to remove; may be repeated.")
-        private List<String> unset = List.of();
-
-        Alter(ToolContext context) {
-            super(context);
-        }
-
-        @Override
-        void check() {
-            if (shape.partitions == null
-                    && shape.replicationFactor == null
-                    && shape.configs.isEmpty()
-                    && unset.isEmpty()) {
-                throw new ToolException(
-                        "No change was given for topic " + name + ".", "Add -p, -r, -c KEY=VALUE or --unset KEY.");
-            }
-        }
-
-        @Override
-        int run(Cluster cluster) {
-            Topic topic = cluster.topics(List.of(name)).getFirst();
-            Map<String, Object> json = new LinkedHashMap<>();
-            List<String> told = new ArrayList<>();
-            json.put("topic", name);
-            Integer total = shape.partitions;
-            if (total != null) {
-                int now = topic.partitions().size();
-                if (total < now) {
-                    throw new ToolException(
-                            "Topic " + name + " has " + now + " partitions; " + total + " would reduce the count.",
-                            "Partitions can only be added. Create another topic to have fewer.");
-                }
-                if (total > now) {
-                    cluster.addPartitions(name, total);
-                }
-                json.put("partitions", total);
-                told.add("Topic " + name + " has " + total + " partitions"
-                        + (total > now ? ", it had " + now + "." : " already."));
-            }
-            Map<String, Optional<String>> changes = new TreeMap<>();
-            shape.configs.forEach((key, value) -> changes.put(key, Optional.of(value)));
-            unset.forEach(key -> changes.put(key, Optional.empty()));
-            if (!changes.isEmpty()) {
-                cluster.alterConfigs(new ConfigResource(ConfigResource.Type.TOPIC, name), changes);
-                json.put("configs", List.copyOf(changes.keySet()));
-                told.add("Changed: " + String.join(", ", changes.keySet()) + ".");
-            }
-            Integer replicas = shape.replicationFactor;
-            if (replicas != null) {
-                Map<TopicPartition, List<Integer>> moves = moves(cluster, replicas);
-                if (!moves.isEmpty()) {
-                    cluster.reassign(moves);
-                }
-                json.put("replicationFactor", replicas);
-                json.put("reassigned", moves.size());
-                told.add(
-                        moves.isEmpty()
-                                ? "Every partition has " + replicas + " replicas already."
-                                : moves.size() + " partitions change to " + replicas + " replicas.");
-            }
-            print(json, String.join("\n", told));
-            return DONE;
-        }
-
-        private Map<TopicPartition, List<Integer>> moves(Cluster cluster, int replicas) {
-            List<Broker> brokers = cluster.brokers().stream()
-                    .filter(broker -> !broker.fenced())
-                    .toList();
-            if (replicas < 1 || replicas > brokers.size()) {
-                throw new ToolException(
-                        "A replication factor of " + replicas + " is not possible: " + brokers.size()
-                                + " brokers are online.",
-                        "Use a number from 1 to " + brokers.size() + ", or start more brokers.");
-            }
-            Collection<Partition> now = cluster.topics(List.of(name)).getFirst().partitions();
-            return ReplicaCount.change(name, now, brokers, replicas);
         }
     }
 }

@@ -70,8 +70,25 @@ class NodeCommandsTest {
         assertThat(typed.run("stop --when-safe")).isZero();
 
         assertThat(typed.machine.told).containsExactly("pause", "pause", "terminate 77", "pause", "pause");
-        assertThat(typed.error()).isEqualTo("not safe yet: a; b; c; and more\n");
+        assertThat(typed.error()).startsWith("not safe yet: a; b; c; and more\nThe controller was not consulted");
         assertThat(typed.out()).isEqualTo("The node (process 77) has stopped.\n");
+    }
+
+    @Test
+    void aNodesOwnYesIsNotEnoughWhereTheControllerDecides(@TempDir Path data) {
+        typed.machine.listeners.put(9644, 77L);
+        typed.machine.processes.add(77L);
+        String own = "{\"orderFile\":\"" + data.resolve("stop.order") + "\",\"granted\":false}";
+        typed.machine.answer(ADMIN + "/safe-to-stop", 200, own);
+        typed.machine.answer(ADMIN + "/safe-to-stop", 503, "{\"reasons\":[\"node 2 has permission\"]}");
+        typed.machine.answer(ADMIN + "/safe-to-stop", 200, own);
+        typed.machine.answer(ADMIN + "/safe-to-stop", 200, own.replace("false", "true"));
+
+        assertThat(typed.run("stop --when-safe")).isZero();
+
+        assertThat(typed.machine.told).startsWith("pause", "terminate 77");
+        assertThat(typed.error()).isEqualTo("not safe yet: node 2 has permission\n");
+        assertThat(data).isEmptyDirectory();
     }
 
     @Test

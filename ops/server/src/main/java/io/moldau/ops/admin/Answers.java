@@ -28,7 +28,15 @@ final class Answers {
         }
     }
 
-    record Safe(boolean safeToStop, List<String> reasons, int blockedPartitions, boolean quorumBlocked) {}
+    /// @param orderFile while this file is fresh, the node requests the controller's permission; empty below level 2
+    /// @param granted whether the controller has given that permission
+    record Safe(
+            boolean safeToStop,
+            List<String> reasons,
+            int blockedPartitions,
+            boolean quorumBlocked,
+            String orderFile,
+            boolean granted) {}
 
     record Failure(String error) {}
 

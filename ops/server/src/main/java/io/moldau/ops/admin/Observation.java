@@ -91,8 +91,14 @@ final class Observation {
                 node.image().get(),
                 node.config().isController() ? quorumForStop() : null,
                 node.minInsyncReplicas());
-        return new Answers.Safe(
-                verdict.safe(), verdict.reasons(), verdict.blockedPartitions(), verdict.quorumBlocked());
+        return new StopPermission(node)
+                .decide(new Answers.Safe(
+                        verdict.safe(),
+                        verdict.reasons(),
+                        verdict.blockedPartitions(),
+                        verdict.quorumBlocked(),
+                        "",
+                        false));
     }
 
     /// Whom the quorum's leader has heard of lately, by its own clock. Null if there is no leader that answers.

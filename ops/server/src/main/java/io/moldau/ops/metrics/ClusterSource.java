@@ -3,6 +3,7 @@ package io.moldau.ops.metrics;
 import io.moldau.broker.NodeView;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.channel.MetadataFetcher;
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -120,6 +121,17 @@ final class ClusterSource implements MetricSource {
                 .count();
         into.add(ReplicaCatalog.FENCED_BROKERS, fenced);
         into.add(ReplicaCatalog.ACTIVE_BROKERS, image.cluster().brokers().size() - fenced);
+        image.cluster().modeMap().forEach((id, mode) -> {
+            if (mode.state() == BrokerMode.State.DRAINING) {
+                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "draining");
+            }
+            if (mode.inMaintenance()) {
+                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "maintenance");
+            }
+            if (mode.slow()) {
+                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "slow");
+            }
+        });
     }
 
     private void quorum(MetadataQuorum quorum, Samples into) {

@@ -75,6 +75,9 @@ final class QuorumCatalog {
             "moldau_controller_overloaded_total", "Operations rejected because the controller's queue was full.");
     static final MetricDefinition CONTROLLER_FENCED =
             counter("moldau_controller_brokers_fenced_total", "Brokers the active controller fenced.");
+    static final MetricDefinition CONTROLLER_SILENT_FENCED = counter(
+            "moldau_controller_silent_brokers_fenced_total",
+            "Brokers fenced before the end of their session, because they did not respond to other brokers.");
     static final MetricDefinition CONTROLLER_LEFT_FULL = counter(
             "moldau_controller_leaders_left_full_directories_total",
             "Leaderships the active controller moved away from log directories whose disk is full.");
@@ -110,6 +113,7 @@ final class QuorumCatalog {
             CONTROLLER_RECORDS,
             CONTROLLER_OVERLOADED,
             CONTROLLER_FENCED,
+            CONTROLLER_SILENT_FENCED,
             CONTROLLER_LEFT_FULL);
 
     private QuorumCatalog() {}

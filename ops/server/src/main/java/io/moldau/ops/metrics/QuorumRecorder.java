@@ -24,6 +24,7 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     private final LongAdder records = new LongAdder();
     private final LongAdder overloaded = new LongAdder();
     private final LongAdder brokersFenced = new LongAdder();
+    private final LongAdder silentFenced = new LongAdder();
     private final LongAdder leadersLeftFull = new LongAdder();
 
     @Override
@@ -86,6 +87,11 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     }
 
     @Override
+    public void silentBrokerFenced(int brokerId) {
+        silentFenced.increment();
+    }
+
+    @Override
     public void leadersLeftFullDirectories(int partitions) {
         leadersLeftFull.add(partitions);
     }
@@ -106,6 +112,7 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
         into.add(QuorumCatalog.CONTROLLER_RECORDS, records);
         into.add(QuorumCatalog.CONTROLLER_OVERLOADED, overloaded);
         into.add(QuorumCatalog.CONTROLLER_FENCED, brokersFenced);
+        into.add(QuorumCatalog.CONTROLLER_SILENT_FENCED, silentFenced);
         into.add(QuorumCatalog.CONTROLLER_LEFT_FULL, leadersLeftFull);
     }
 }

@@ -167,6 +167,16 @@ final class ReplicaCatalog {
             "kafka_controller_kafkacontroller_fencedbrokercount",
             "Registered brokers that are fenced: down, or starting.");
 
+    static final MetricDefinition BROKER_MODE = gauge(
+            "moldau_broker_mode",
+            "1 for each mode that a node is in: draining, maintenance or slow. From the active controller.",
+            "broker",
+            "mode");
+    static final MetricDefinition SILENT_PEERS = gauge(
+            "moldau_replica_silent_peers", "Brokers that this one replicates with and that have stopped responding.");
+    static final MetricDefinition PEER_PROBES =
+            counter("moldau_replica_peer_probes_total", "Probes of brokers whose replication traffic was overdue.");
+
     static final Area CLUSTER_AREA = Area.of(
             "The cluster",
             BROKERS,
@@ -183,7 +193,10 @@ final class ReplicaCatalog {
             GLOBAL_TOPICS,
             GLOBAL_PARTITIONS,
             ACTIVE_BROKERS,
-            FENCED_BROKERS);
+            FENCED_BROKERS,
+            BROKER_MODE,
+            SILENT_PEERS,
+            PEER_PROBES);
 
     private ReplicaCatalog() {}
 }

@@ -36,7 +36,7 @@ public enum FileFormat {
     /// Ratis' formats.
     RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
     /// Files whose content is never read.
-    MARKER("\\.lock|\\.moldau-reserve(-last)?|(recovering|founder)\\.mark|(found|resume)\\.order", 0, 0);
+    MARKER("\\.lock|\\.moldau-reserve(-last)?|(recovering|founder)\\.mark|(found|resume|stop)\\.order", 0, 0);
 
     private static final String TEMPORARY = ".tmp";
 

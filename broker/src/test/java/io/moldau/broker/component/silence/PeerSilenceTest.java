@@ -1,0 +1,63 @@
+package io.moldau.broker.component.silence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PeerSilenceTest {
+
+    private final PeerSilence peer = new PeerSilence(1);
+
+    /// Returns the number of probes.
+    private long quietTicks(int count) {
+        return IntStream.range(0, count)
+                .filter(_ -> peer.tick(PeerSilence.TICK_MS, false))
+                .count();
+    }
+
+    @Test
+    void aPeerThatHasNeverReplicatedIsNotWatched() {
+        assertThat(quietTicks(100)).isZero();
+        assertThat(peer.silentMs()).isZero();
+    }
+
+    @Test
+    void aQuietPeerIsProbedOnceAndItsResponseEndsTheSilence() {
+        peer.tick(PeerSilence.TICK_MS, true);
+        assertThat(quietTicks(2)).isZero();
+        assertThat(quietTicks(6)).isOne();
+        assertThat(peer.silentMs()).isEqualTo(2_000);
+
+        peer.probed(false);
+        assertThat(quietTicks(1)).isOne();
+        peer.probed(true);
+        assertThat(peer.silentMs()).isZero();
+    }
+
+    @Test
+    void aPauseOfThisProcessIsNoEvidence() {
+        peer.tick(PeerSilence.TICK_MS, true);
+        peer.tick(30_000, false);
+
+        assertThat(peer.silentMs()).isZero();
+    }
+
+    @Test
+    void probesEndWhenReplicationHasEnded() {
+        peer.tick(PeerSilence.TICK_MS, true);
+        quietTicks(40);
+        peer.probed(true);
+
+        assertThat(quietTicks(100)).isZero();
+    }
+
+    @Test
+    void theDefaultTimeoutFollowsALongerSession() {
+        assertThat(SilenceComponent.timeoutMs(-1, 9_000)).isEqualTo(2_000);
+        assertThat(SilenceComponent.timeoutMs(-1, 3_000)).isEqualTo(2_000);
+        assertThat(SilenceComponent.timeoutMs(-1, 45_000)).isEqualTo(10_000);
+        assertThat(SilenceComponent.timeoutMs(1, 9_000)).isEqualTo(1_000);
+        assertThat(SilenceComponent.timeoutMs(0, 9_000)).isZero();
+    }
+}

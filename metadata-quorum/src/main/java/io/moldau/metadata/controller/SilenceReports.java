@@ -1,0 +1,128 @@
+package io.moldau.metadata.controller;
+
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TopicsImage;
+import io.moldau.metadata.message.ReportSilenceRequest;
+import io.moldau.metadata.message.ReportSilenceRequest.SilentBroker;
+import io.moldau.metadata.message.ReportSilenceResponse;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Decides from brokers' reports that one of them hangs, before its session ends.
+///
+/// A broker's witnesses are the in-sync followers of its partitions and the leaders that have it in their ISR. All
+/// of them must report it. A single witness may itself be the faulty one, so a heartbeat must be overdue too.
+/// Each time that a broker is fenced this way, the next time takes twice the silence, which ends flapping.
+///
+/// Pure: the time comes with each call. Owned by the controller's thread. It holds one report for each broker.
+public final class SilenceReports {
+
+    public static final NodeCall<ReportSilenceRequest, ReportSilenceResponse> CALL = new NodeCall<>(
+            "reportSilence",
+            20_015,
+            NodeCall.Lane.HEARTBEATS,
+            ReportSilenceRequest.getDefaultInstance(),
+            ReportSilenceResponse.getDefaultInstance(),
+            ReportSilenceRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
+
+    /// Witnesses repeat their reports four times a second.
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long HEARTBEAT_GRACE_MS = 500;
+    private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final int MAX_DOUBLINGS = 8;
+
+    record Hung(int brokerId, long brokerEpoch, Set<Integer> witnesses) {}
+
+    private record Report(ReportSilenceRequest request, long nanos) {}
+
+    private record Fencings(int count, long lastNanos) {}
+
+    private final Map<Integer, Report> reports = new HashMap<>();
+    private final Map<Integer, Fencings> fencings = new HashMap<>();
+
+    /// Finding them scans all partitions, and reports repeat.
+    private final Map<Integer, Set<Integer>> peers = new HashMap<>();
+
+    private @Nullable TopicsImage peersOf;
+
+    /// Returns the brokers to fence now.
+    ///
+    /// @param heartbeatAgeMs the time since a broker's last heartbeat
+    List<Hung> add(MetadataImage image, ReportSilenceRequest request, IntToLongFunction heartbeatAgeMs, long nowNanos) {
+        reports.values().removeIf(report -> nowNanos - report.nanos() > FRESH_NANOS);
+        fencings.values().removeIf(earlier -> nowNanos - earlier.lastNanos() > REMEMBERED_NANOS);
+        reports.put(request.getBrokerId(), new Report(request, nowNanos));
+        var hung = new ArrayList<Hung>();
+        for (SilentBroker silent : request.getSilentList()) {
+            BrokerRegistration broker = image.cluster().broker(silent.getBrokerId());
+            if (broker == null || !broker.isActive()) {
+                continue;
+            }
+            Set<Integer> witnesses = new TreeSet<>(peers(image.topics(), broker.id()));
+            witnesses.removeIf(id -> !image.cluster().isActive(id));
+            int count = fencings.getOrDefault(broker.id(), new Fencings(0, 0)).count();
+            boolean enough = witnesses.size() > 1
+                    || (witnesses.size() == 1
+                            && heartbeatAgeMs.applyAsLong(broker.id())
+                                    > request.getHeartbeatIntervalMs() + HEARTBEAT_GRACE_MS);
+            if (enough && witnesses.stream().allMatch(id -> names(reports.get(id), broker, count))) {
+                hung.add(new Hung(broker.id(), broker.epoch(), witnesses));
+                fencings.put(broker.id(), new Fencings(Math.min(count + 1, MAX_DOUBLINGS), nowNanos));
+                // This fencing changes the witnesses of the others, and uses up the evidence.
+                reports.clear();
+                break;
+            }
+        }
+        return hung;
+    }
+
+    private static boolean names(@Nullable Report report, BrokerRegistration broker, int doublings) {
+        return report != null
+                && report.request().getSilentList().stream()
+                        .anyMatch(silent -> silent.getBrokerId() == broker.id()
+                                && silent.getBrokerEpoch() == broker.epoch()
+                                && silent.getSilentMs() >> doublings
+                                        >= report.request().getTimeoutMs());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An unchanged image is the same object, and equals is slow.
+    private Set<Integer> peers(TopicsImage topics, int brokerId) {
+        if (peersOf != topics) {
+            peersOf = topics;
+            peers.clear();
+        }
+        return peers.computeIfAbsent(brokerId, _ -> {
+            Set<Integer> found = new TreeSet<>();
+            for (TopicImage topic : topics.topics()) {
+                for (PartitionRegistration partition : topic.partitions().values()) {
+                    if (partition.leader() == brokerId) {
+                        found.addAll(partition.isr());
+                    } else if (partition.hasLeader() && partition.isr().contains(brokerId)) {
+                        found.add(partition.leader());
+                    }
+                }
+            }
+            found.remove(brokerId);
+            return found;
+        });
+    }
+
+    void clear() {
+        reports.clear();
+        fencings.clear();
+        peers.clear();
+        peersOf = null;
+    }
+}

@@ -1,0 +1,99 @@
+package io.moldau.metadata.controller.op;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.ControllerResult;
+import io.moldau.metadata.controller.ControllerSettings;
+import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.image.BrokerMode;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.image.ControllerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.PermitStopRequest;
+import io.moldau.metadata.message.PermitStopResponse;
+import io.moldau.metadata.quorum.QuorumDescription;
+import io.moldau.metadata.record.MetadataRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Grants a node permission to stop, as if all other holders had stopped. The permission is a metadata record, so
+/// a new controller honours it. It ends when the node restarts, or after [#LEASE_MS].
+public record PermitStop(ControllerSettings settings) {
+
+    public static final NodeCall<PermitStopRequest, PermitStopResponse> CALL = OperatorCalls.call(
+            "permitStop", 20_014, PermitStopRequest.getDefaultInstance(), PermitStopResponse.getDefaultInstance());
+
+    /// It must outlast a slow shutdown. After that the node counts as stopped because it is.
+    public static final long LEASE_MS = 300_000;
+
+    private static final long SILENT_VOTER_MS = 3_000;
+
+    public ControllerResult<PermitStopResponse> plan(
+            MetadataImage image, PermitStopRequest request, QuorumDescription quorum, long nowMs) {
+        int id = request.getNodeId();
+        Uuid process = process(image.cluster(), id);
+        if (process == null) {
+            throw new ApiException(Errors.BROKER_ID_NOT_REGISTERED, "Node " + id + " is not registered.");
+        }
+        var rules = new TopicRules(image, settings);
+        StopSafety.Verdict verdict = StopSafety.verdict(
+                id,
+                false,
+                image,
+                voters(quorum, nowMs),
+                topic -> rules.of(topic).minInsyncReplicas());
+        BrokerMode mode = image.cluster().mode(id);
+        List<MetadataRecord> records = verdict.safe()
+                ? List.of(mode.withMaintenance(nowMs + LEASE_MS, process).toRecord(id))
+                : List.of();
+        return ControllerResult.of(
+                records,
+                PermitStopResponse.newBuilder()
+                        .addAllReasons(verdict.reasons())
+                        .setBlockedPartitions(verdict.blockedPartitions())
+                        .setQuorumBlocked(verdict.quorumBlocked())
+                        .build());
+    }
+
+    private static StopSafety.Quorum voters(QuorumDescription quorum, long nowMs) {
+        Set<Integer> voters = new HashSet<>();
+        Set<Integer> alive = new HashSet<>();
+        for (QuorumDescription.Replica voter : quorum.voters()) {
+            voters.add(voter.nodeId());
+            if (voter.nodeId() == quorum.leaderId()
+                    || (voter.lastFetchMs() >= 0 && nowMs - voter.lastFetchMs() <= SILENT_VOTER_MS)) {
+                alive.add(voter.nodeId());
+            }
+        }
+        return new StopSafety.Quorum(voters, alive);
+    }
+
+    /// The records that end the permissions which have expired or whose node has restarted.
+    public static List<MetadataRecord> ended(MetadataImage image, long nowMs) {
+        var records = new ArrayList<MetadataRecord>();
+        image.cluster().modeMap().forEach((id, mode) -> {
+            long leftMs = mode.maintenanceUntilMs() - nowMs;
+            // Far more than a lease is left if a clock was set back.
+            boolean expired = leftMs <= 0 || leftMs > 2 * LEASE_MS;
+            if (mode.inMaintenance() && (expired || !mode.maintenanceProcess().equals(process(image.cluster(), id)))) {
+                records.add(mode.withoutMaintenance().toRecord(id));
+            }
+        });
+        return records;
+    }
+
+    private static @Nullable Uuid process(ClusterImage cluster, int id) {
+        BrokerRegistration broker = cluster.broker(id);
+        if (broker != null) {
+            return broker.incarnationId();
+        }
+        ControllerRegistration controller = cluster.controller(id);
+        return controller == null ? null : controller.incarnationId();
+    }
+}

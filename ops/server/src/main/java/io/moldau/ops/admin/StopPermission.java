@@ -1,0 +1,77 @@
+package io.moldau.ops.admin;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.NodeView;
+import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.PermitStop;
+import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.message.PermitStopRequest;
+import io.moldau.metadata.message.PermitStopResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/// Requests the controller's permission to stop on behalf of `moldau stop --when-safe`.
+///
+/// `/safe-to-stop` needs no credentials, so a request alone must change nothing. The command proves that it may
+/// stop the node by touching a file in the node's data directory.
+record StopPermission(NodeView node) {
+
+    private static final String FILE = "stop.order";
+
+    /// The file of a command that was killed must not count for long.
+    private static final long FRESH_MS = 10_000;
+
+    private static final long TIMEOUT_MS = 4_000;
+
+    /// Adds the controller's decision to the node's own, if a command has requested it.
+    Answers.Safe decide(Answers.Safe own) {
+        if (!node.image().get().features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)) {
+            return own;
+        }
+        Path file = node.config().metadataLogDir().toAbsolutePath().resolve(FILE);
+        long ageMs = node.time().milliseconds() - file.toFile().lastModified();
+        if (!own.safeToStop() || Math.abs(ageMs) > FRESH_MS) {
+            return new Answers.Safe(
+                    own.safeToStop(),
+                    own.reasons(),
+                    own.blockedPartitions(),
+                    own.quorumBlocked(),
+                    file.toString(),
+                    false);
+        }
+        PermitStopResponse response = request();
+        boolean granted = response.getReasonsCount() == 0;
+        return new Answers.Safe(
+                granted,
+                List.copyOf(response.getReasonsList()),
+                response.getBlockedPartitions(),
+                response.getQuorumBlocked(),
+                file.toString(),
+                granted);
+    }
+
+    private PermitStopResponse request() {
+        int id = node.config().nodeId();
+        OperateRequest request = OperateRequest.newBuilder()
+                .setCall(PermitStop.CALL.key())
+                .setBody(PermitStopRequest.newBuilder().setNodeId(id).build().toByteString())
+                .setPrincipal("Node:" + id)
+                .setClientAddress("local")
+                .build();
+        try {
+            return PermitStopResponse.parseFrom(node.controller()
+                    .call(OperatorCalls.OPERATE, request)
+                    .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .join()
+                    .getBody());
+        } catch (CompletionException | InvalidProtocolBufferException e) {
+            String reason = e.getCause() == null ? null : e.getCause().getMessage();
+            return PermitStopResponse.newBuilder()
+                    .addReasons("the active controller has not decided: " + (reason == null ? "no response" : reason))
+                    .build();
+        }
+    }
+}
