@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.KnownConfigValidator;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.AdmissionSetup;
 import io.moldau.broker.controller.ControllerAddress;
@@ -31,6 +32,7 @@ import io.moldau.common.time.Timer;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.MetadataQuorumConfig;
 import io.moldau.metadata.MetadataQuorumNode;
+import io.moldau.metadata.SurplusVoters;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.LivenessProbe;
@@ -86,7 +88,7 @@ final class ControllerRole implements AutoCloseable {
         this.settings = settings;
         this.services = services;
         this.events = events;
-        this.bootstrap = seeds.bootstrap();
+        this.bootstrap = seeds.bootstrapAndStored();
         this.directories = directories;
         this.admission = Admission.start(
                 AdmissionSetup.of(
@@ -242,7 +244,20 @@ final class ControllerRole implements AutoCloseable {
                 .filter(endpoint -> config.isControllerListener(endpoint.listenerName()))
                 .toList();
         admission.listening();
-        quorum.thenAccept(node -> node.register(listeners, BrokerSettings.FEATURES, controllers.active(), timer));
+        var surplus = new SurplusVoters(
+                config.get(MoldauKeys.QUORUM_MIN_VOTERS), config.get(MoldauKeys.QUORUM_SURPLUS_VOTER_TIMEOUT_MS));
+        quorum.thenAccept(node -> {
+            node.register(listeners, BrokerSettings.FEATURES, controllers.active(), timer);
+            node.dismiss(surplus, controllers.active(), timer);
+        });
+    }
+
+    /// See [MetadataQuorumNode#takeLeave].
+    void takeLeave() {
+        MetadataQuorumNode node = node();
+        if (node != null) {
+            node.takeLeave();
+        }
     }
 
     private @Nullable Uuid clusterId() {

@@ -3,11 +3,14 @@ package io.moldau.broker;
 import io.moldau.broker.access.AccessControl;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.config.ConfigResolver;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.controller.ControllerAddress;
 import io.moldau.broker.controller.ControllerSeeds;
 import io.moldau.broker.controller.Controllers;
 import io.moldau.broker.controller.KraftProbe;
+import io.moldau.broker.controller.NodeIdCheck;
+import io.moldau.broker.controller.StoredControllers;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.lifecycle.DataDirectories;
 import io.moldau.broker.lifecycle.DirectoryFormats;
@@ -21,6 +24,7 @@ import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.broker.task.Closings;
 import io.moldau.common.Endpoint;
+import io.moldau.common.Uuid;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.os.SystemError;
@@ -123,7 +127,7 @@ public final class Node implements AutoCloseable {
             throw new StartException(String.join(" ", newer));
         }
         KafkaTakeover.run(services.storage(), config);
-        ControllerSeeds seeds = new ControllerSeeds(config);
+        ControllerSeeds seeds = new ControllerSeeds(config, StoredControllers.read(services.storage(), config));
         CompletableFuture<DataDirectories> opened = new CompletableFuture<>();
         ConfigResolver resolver = new ConfigResolver(config);
         ControllerRole controller = config.isController()
@@ -156,15 +160,18 @@ public final class Node implements AutoCloseable {
                 closings.add("metadata quorum", controller);
             }
         }
-        if (controller != null
-                && config.voters().isEmpty()
-                && !seeds.bootstrap().isEmpty()) {
-            followOthers(controller, base, seeds);
+        if (controller != null && config.voters().isEmpty()) {
+            // As long as this controller is no voter it must not ask itself.
+            controller.follow(closings.opened("connections of a controller that is no voter", others(base)));
         }
         if (known == null) {
-            opened.complete(openDirectories(identity.find(base.peers().controllers(), services.time(), base.timer())
-                    .toString()));
+            Uuid found = identity.find(base.peers().controllers(), services.time(), base.timer());
+            if (config.get(MoldauKeys.JOIN_ONLY)) {
+                requireFreeId(base);
+            }
+            opened.complete(openDirectories(found.toString()));
         }
+        storeControllers(opened.join(), base);
         running = startRoles(opened.join(), base, controller);
         reportKraftControllers(seeds, base, running.ready());
         if (controller != null) {
@@ -209,18 +216,40 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// As long as this controller is no voter it must not ask itself.
-    private void followOthers(ControllerRole controller, NodeBase base, ControllerSeeds seeds) {
-        controller.follow(closings.opened(
-                "connections of a controller that is no voter",
-                new Controllers(
-                        null,
-                        List.of(),
-                        seeds.bootstrap(),
-                        base.peers().controllers(),
-                        services.time(),
-                        base.timer(),
-                        services.random())));
+    /// The controllers in other processes.
+    private Controllers others(NodeBase base) {
+        var others = new Controllers(
+                null,
+                List.of(),
+                List.of(),
+                base.peers().controllers(),
+                services.time(),
+                base.timer(),
+                services.random());
+        others.alsoTryThoseOf(base.controllers());
+        return others;
+    }
+
+    private void requireFreeId(NodeBase base) {
+        try (Controllers others = others(base)) {
+            NodeIdCheck.run(config.nodeId(), others.active(), services.time(), base.timer())
+                    .join()
+                    .ifPresent(refusal -> {
+                        throw new StartException(refusal);
+                    });
+        }
+    }
+
+    private void storeControllers(DataDirectories directories, NodeBase base) {
+        base.controllers()
+                .reportTo(closings.opened(
+                        "stored controllers",
+                        new StoredControllers(
+                                config,
+                                services.storage(),
+                                directories.directoryIds().keySet(),
+                                base.assembly()::stampOf,
+                                base.context().background())));
     }
 
     private Running startRoles(DataDirectories directories, NodeBase base, @Nullable ControllerRole controller)
@@ -268,6 +297,10 @@ public final class Node implements AutoCloseable {
         BrokerRole broker = running().broker();
         if (broker != null) {
             broker.takeLeave();
+        }
+        ControllerRole controller = running().controller();
+        if (controller != null) {
+            controller.takeLeave();
         }
         closings.close();
     }

@@ -25,6 +25,7 @@ import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.settings.UnreadableSettings;
 import io.moldau.broker.task.Closings;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.channel.MetadataFetcher;
 import io.moldau.metadata.event.EventLoop;
@@ -41,6 +42,7 @@ public final class NodeAssembly {
     private final AdminApis admin;
     private final SpaceWatches spaces;
     private volatile @Nullable MetadataFetcher fetcher;
+    private volatile @Nullable DirectoryStamps stamps;
 
     /// @param seen the metadata position that the data directories have stored
     /// @param closings takes everything that is opened
@@ -108,11 +110,10 @@ public final class NodeAssembly {
         List<MetadataPublisher> all = new ArrayList<>();
         all.add(new AdoptionCheck(node.platform().storage(), KafkaTakeover.directories(node.config())));
         all.addAll(publishers.of(Phase.ACCESS));
-        all.add(node.closings()
-                .opened(
-                        "directory stamps",
-                        new DirectoryStamps(
-                                node.platform().storage(), directories.ids().keySet(), node.background())));
+        var raising =
+                new DirectoryStamps(node.platform().storage(), directories.ids().keySet(), node.background());
+        stamps = raising;
+        all.add(node.closings().opened("directory stamps", raising));
         all.add(new UnreadableSettings(node.hazards()));
         all.add(node.cache());
         all.addAll(publishers.of(Phase.VISIBLE));
@@ -139,6 +140,12 @@ public final class NodeAssembly {
                                 node.hazards()));
         fetcher = begun;
         begun.start();
+    }
+
+    /// The level whose formats may be written in a data directory.
+    MoldauVersion stampOf(Path directory) {
+        DirectoryStamps known = stamps;
+        return known == null ? MoldauVersion.OLDEST : known.of(directory);
     }
 
     MetadataFetcher.Progress progress() {

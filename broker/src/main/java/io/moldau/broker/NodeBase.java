@@ -91,7 +91,7 @@ record NodeBase(
                 new Controllers(
                         controller == null ? null : controller.local(),
                         seeds.otherVoters(),
-                        seeds.bootstrap(),
+                        seeds.bootstrapAndStored(),
                         peers.controllers(),
                         time,
                         timer,

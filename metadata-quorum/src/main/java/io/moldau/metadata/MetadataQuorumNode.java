@@ -61,6 +61,10 @@ public final class MetadataQuorumNode implements AutoCloseable {
     private final Services services;
     private volatile @Nullable QuorumObserver observer;
     private volatile @Nullable ControllerRegistrar registrar;
+    private volatile @Nullable Departures departures;
+
+    /// Guarded by this.
+    private boolean stopping;
 
     /// What the node gives: clock, randomness and what it knows about configuration keys.
     ///
@@ -214,7 +218,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 quorum.requests(),
                 controller,
                 fetches,
-                new LocalNodeToController(directory.clusterId(), quorum, controller, fetches, time),
+                new LocalNodeToController(
+                        directory.clusterId(), quorum, controller, fetches, time, services.controllerMetrics()),
                 config,
                 services);
         try {
@@ -243,7 +248,7 @@ public final class MetadataQuorumNode implements AutoCloseable {
         if (self == null) {
             self = new Voter(
                     config.nodeId(),
-                    directory.directoryId(),
+                    directory.voterDirectoryId(),
                     address == null ? "" : address.host(),
                     address == null ? 0 : address.port());
         }
@@ -256,7 +261,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
                 config.electionTimeoutMaxMs(),
                 config.snapshotBytes(),
                 config.snapshotIntervalMs(),
-                config.raftProperties());
+                config.raftProperties(),
+                !config.voters().isEmpty());
     }
 
     /// A node that is to find its quorum elsewhere is no voter by its settings: whether it is one is in its
@@ -279,17 +285,67 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @param active whichever of them is active
     public void follow(ControllerChannels channels, NodeToController active) {
         if (config.voters().isEmpty() && quorum instanceof RatisQuorum ratis) {
-            var following = new QuorumObserver(
-                    config,
-                    directory.clusterId(),
-                    directory.directoryId(),
-                    ratis,
-                    channels,
-                    active,
-                    services.time(),
-                    services.faults());
-            observer = following;
-            following.start();
+            if (joinsOthers(config)) {
+                observe(ratis, channels, active);
+            } else {
+                // A single node needs no thread for this. It learns of others as it adds them.
+                var _ = ratis.whenRetired().thenRun(() -> observe(ratis, channels, active));
+            }
+        }
+    }
+
+    private synchronized void observe(RatisQuorum ratis, ControllerChannels channels, NodeToController active) {
+        if (stopping) {
+            return;
+        }
+        var following = new QuorumObserver(
+                config,
+                directory.clusterId(),
+                directory.directoryId(),
+                ratis,
+                channels,
+                active,
+                services.time(),
+                services.faults());
+        observer = following;
+        following.start();
+    }
+
+    /// Lets surplus voters of a dynamic quorum leave it by themselves. Call once.
+    ///
+    /// @param active whichever controller is active
+    public void dismiss(SurplusVoters surplus, NodeToController active, Timer timer) {
+        if (config.voters().isEmpty()) {
+            var leaving = new Departures(config.nodeId(), surplus, quorum, active, timer, services.time());
+            departures = leaving;
+            leaving.start();
+        }
+    }
+
+    /// The first step of an orderly stop, while the others can still be reached: a surplus voter leaves the quorum, and
+    /// a controller that was removed from it unregisters. Blocks for at most 17 s.
+    public void takeLeave() {
+        QuorumObserver following = stopping();
+        if (following != null) {
+            following.leaving();
+        }
+        Departures leaving = departures;
+        if (leaving != null && (leaving.leave() || (quorum instanceof RatisQuorum ratis && ratis.isDismissed()))) {
+            stopRegistering();
+            leaving.unregister();
+        }
+    }
+
+    /// The observer, if there is one; none starts afterwards.
+    private synchronized @Nullable QuorumObserver stopping() {
+        stopping = true;
+        return observer;
+    }
+
+    private void stopRegistering() {
+        ControllerRegistrar registering = registrar;
+        if (registering != null) {
+            registering.close();
         }
     }
 
@@ -369,14 +425,15 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// Hands leadership over if there is somebody to take it, then stops.
     @Override
     public void close() {
-        QuorumObserver following = observer;
+        QuorumObserver following = stopping();
         if (following != null) {
             following.close();
         }
-        ControllerRegistrar registering = registrar;
-        if (registering != null) {
-            registering.close();
+        Departures leaving = departures;
+        if (leaving != null) {
+            leaving.close();
         }
+        stopRegistering();
         quorum.resign(1000);
         controller.close();
         fetches.close();

@@ -22,6 +22,7 @@ import io.moldau.wire.message.AddRaftVoterResponseData;
 import io.moldau.wire.message.DescribeQuorumRequestData;
 import io.moldau.wire.message.DescribeQuorumResponseData;
 import io.moldau.wire.message.RemoveRaftVoterRequestData;
+import io.moldau.wire.message.RemoveRaftVoterResponseData;
 import io.moldau.wire.protocol.Message;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Has a controller that is no voter follow the log by fetching it, as brokers do; and, if it is to join by itself,
 /// asks to be made a voter once it has the log (KIP-1186).
 ///
-/// Looks twice a second whether its node is a voter. All fields are its event loop's.
+/// Looks twice a second whether its node is a voter. All fields but `leaving` are its event loop's.
 final class QuorumObserver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumObserver.class);
@@ -43,9 +44,12 @@ final class QuorumObserver implements AutoCloseable {
     /// Longer than a controller holds a fetch: what it said about the leader is out of date then.
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
+    /// A voter that has responded to the leader within this time still runs.
+    private static final long RUNNING_MS = 3000;
+
     private static final long JOIN_TIMEOUT_MS = 30_000;
     private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final MetadataQuorumConfig config;
     private final Uuid clusterId;
@@ -63,6 +67,7 @@ final class QuorumObserver implements AutoCloseable {
     private long nextTryNanos = Long.MIN_VALUE;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private boolean closed;
+    private volatile boolean leaving;
 
     QuorumObserver(
             MetadataQuorumConfig config,
@@ -87,6 +92,11 @@ final class QuorumObserver implements AutoCloseable {
 
     void start() {
         loop.execute(this::tick);
+    }
+
+    /// The node is stopping: it does not ask to become a voter any more. Any thread.
+    void leaving() {
+        leaving = true;
     }
 
     private void tick() {
@@ -117,6 +127,8 @@ final class QuorumObserver implements AutoCloseable {
                 silent ? -1 : current.leaderId(),
                 quorum.applied().image().provenance().epoch());
         if (config.autoJoin()
+                && !leaving
+                && !quorum.isDismissed()
                 && !asking
                 && current.whenCaughtUp().isDone()
                 && !current.whenCaughtUp().isCompletedExceptionally()
@@ -190,10 +202,21 @@ final class QuorumObserver implements AutoCloseable {
                 .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)));
         return ask(new DescribeQuorumRequestData().setTopics(List.of(topic))).thenCompose(answer -> {
             if (answer instanceof DescribeQuorumResponseData description) {
-                for (var voter :
-                        description.topics().getFirst().partitions().getFirst().currentVoters()) {
+                var voters =
+                        description.topics().getFirst().partitions().getFirst().currentVoters();
+                long leaderNowMs = voters.stream()
+                        .mapToLong(voter -> voter.lastFetchTimestamp())
+                        .max()
+                        .orElse(0);
+                for (var voter : voters) {
                     if (voter.replicaId() == config.nodeId()
                             && !voter.replicaDirectoryId().equals(directoryId)) {
+                        if (leaderNowMs - voter.lastFetchTimestamp() < RUNNING_MS) {
+                            throw new ApiException(
+                                    Errors.DUPLICATE_VOTER,
+                                    "Another controller with node.id " + config.nodeId()
+                                            + " is a voter and responds. Stop it, or give this node another id and an empty directory.");
+                        }
                         LOG.info("asking to remove this node's earlier directory {}", voter.replicaDirectoryId());
                         return ask(new RemoveRaftVoterRequestData()
                                 .setClusterId(clusterId.toString())
@@ -208,6 +231,11 @@ final class QuorumObserver implements AutoCloseable {
 
     private void asked(@Nullable Message answer, @Nullable Throwable failure) {
         asking = false;
+        if (answer instanceof RemoveRaftVoterResponseData removed && removed.errorCode() == 0) {
+            // The quorum is one voter short until this one has joined.
+            pauseNanos = FIRST_PAUSE_NANOS;
+            return;
+        }
         nextTryNanos = time.nanoseconds() + pauseNanos;
         pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
         if (failure != null) {
@@ -217,6 +245,8 @@ final class QuorumObserver implements AutoCloseable {
                     "this controller did not become a voter yet: {}",
                     new ApiException(Errors.forCode(added.errorCode()), String.valueOf(added.errorMessage()))
                             .getMessage());
+        } else if (answer instanceof RemoveRaftVoterResponseData removed) {
+            LOG.info("this node's earlier directory is still a voter: {}", removed.errorMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.access;
 
 import io.moldau.broker.audit.AuditTrail;
+import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.MetadataChange;
 
@@ -55,5 +56,10 @@ record AuditedController(AuditTrail trail, ControllerMetrics others) implements 
     @Override
     public void changed(MetadataChange change) {
         trail.changed(change);
+    }
+
+    @Override
+    public void voterChanged(ControllerContext by, String voter, boolean added) {
+        trail.voterChanged(by, voter, added);
     }
 }

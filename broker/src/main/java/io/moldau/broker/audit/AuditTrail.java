@@ -3,6 +3,7 @@ package io.moldau.broker.audit;
 import io.moldau.broker.request.AccessEvents;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.time.Time;
+import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.MetadataChange;
 import io.moldau.metadata.image.ConfigResource;
 import java.util.ArrayDeque;
@@ -52,6 +53,8 @@ public final class AuditTrail implements AccessEvents, AutoCloseable {
         record Allowed(Attempt attempt) implements Event {}
 
         record Changed(MetadataChange change) implements Event {}
+
+        record VoterChanged(ControllerContext by, String voter, boolean added) implements Event {}
     }
 
     /// @param repeatIntervalMs for how long denials that are alike are only counted
@@ -96,6 +99,11 @@ public final class AuditTrail implements AccessEvents, AutoCloseable {
 
     public void changed(MetadataChange change) {
         report(new Event.Changed(change));
+    }
+
+    /// @param voter its key in the quorum
+    public void voterChanged(ControllerContext by, String voter, boolean added) {
+        report(new Event.VoterChanged(by, voter, added));
     }
 
     private void report(Event event) {
@@ -151,6 +159,11 @@ public final class AuditTrail implements AccessEvents, AutoCloseable {
             }
             case Event.Allowed(Attempt attempt) -> write(line(nowMs, "allowed", attempt), true);
             case Event.Changed(MetadataChange change) -> write(line(nowMs, change), false);
+            case Event.VoterChanged(ControllerContext by, String voter, boolean added) -> {
+                var change = new ChangeDescriber.Described(
+                        "controller " + voter, added ? null : "voter", added ? "voter" : null);
+                write(line(nowMs, by, added ? "addRaftVoter" : "removeRaftVoter", List.of(change)), false);
+            }
         }
     }
 
@@ -173,7 +186,11 @@ public final class AuditTrail implements AccessEvents, AutoCloseable {
     }
 
     private AuditLine line(long nowMs, MetadataChange change) {
-        List<ChangeDescriber.Described> all = describer.describe(change);
+        return line(nowMs, change.by(), change.operation(), describer.describe(change));
+    }
+
+    private static AuditLine line(
+            long nowMs, ControllerContext by, String operation, List<ChangeDescriber.Described> all) {
         List<AuditLine> told = new ArrayList<>();
         for (ChangeDescriber.Described one : all.subList(0, Math.min(all.size(), MAX_CHANGES_TOLD))) {
             told.add(AuditLine.part()
@@ -182,9 +199,9 @@ public final class AuditTrail implements AccessEvents, AutoCloseable {
                     .with("after", one.after()));
         }
         AuditLine line = new AuditLine(nowMs, "changed")
-                .with("principal", change.by().principal())
-                .with("address", change.by().clientAddress())
-                .with("operation", change.operation())
+                .with("principal", by.principal())
+                .with("address", by.clientAddress())
+                .with("operation", operation)
                 .with("changes", told);
         return all.size() > told.size() ? line.with("more", all.size() - told.size()) : line;
     }

@@ -26,6 +26,25 @@ public final class MoldauKeys {
                     + " applies; a new node asks the controllers, a single node generates one, and the"
                     + " first voters of a cluster derive one from `controller.quorum.voters`.");
 
+    public static final ConfigKey<Boolean> JOIN_ONLY = ConfigKey.of("moldau.join.only", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether this node only joins the cluster at `controller.quorum.bootstrap.servers` and never"
+                    + " founds one. Its first start is refused if a running node has its id. Set by `--join`.");
+
+    public static final ConfigKey<Integer> QUORUM_MIN_VOTERS = ConfigKey.of(
+                    "moldau.quorum.min.voters", ConfigType.intAtLeast(0))
+            .defaultTo(0)
+            .describedAs("How many voters of a dynamic quorum, those with the lowest ids, always stay. Any other"
+                    + " leaves the quorum when it stops, and the leader removes it when it is silent for"
+                    + " `moldau.quorum.surplus.voter.timeout.ms`. Needs `controller.quorum.auto.join.enable`, by which"
+                    + " it returns. With 0, only an operator removes voters.");
+
+    public static final ConfigKey<Long> QUORUM_SURPLUS_VOTER_TIMEOUT_MS = ConfigKey.of(
+                    "moldau.quorum.surplus.voter.timeout.ms", ConfigType.longAtLeast(1000))
+            .defaultTo(120_000L)
+            .importance(LOW)
+            .describedAs("How long a voter beyond `moldau.quorum.min.voters` may be silent before it is removed.");
+
     public static final ConfigKey<String> PRODUCE_VALIDATION = ConfigKey.of(
                     "moldau.produce.validation", ConfigType.oneOf("header", "full"))
             .defaultTo("header")
@@ -238,6 +257,9 @@ public final class MoldauKeys {
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(CLUSTER_ID),
+            KnownKey.used(JOIN_ONLY),
+            KnownKey.used(QUORUM_MIN_VOTERS),
+            KnownKey.used(QUORUM_SURPLUS_VOTER_TIMEOUT_MS),
             KnownKey.used(PRODUCE_VALIDATION),
             KnownKey.used(DURABILITY).clusterWide(),
             KnownKey.used(FLUSH_THREADS),

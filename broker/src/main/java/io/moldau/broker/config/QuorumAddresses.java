@@ -27,10 +27,12 @@ final class QuorumAddresses {
             }
         }
         if (!parsed.isEmpty() && controller && !ids.contains(nodeId)) {
-            throw new ConfigException("process.roles has controller, but controller.quorum.voters="
-                    + String.join(",", texts) + " does not name node.id=" + nodeId + ". In a new cluster, add " + nodeId
-                    + "@host:port to it on all nodes. The voters of an existing cluster cannot change by this setting: give this node"
-                    + " process.roles=broker.");
+            throw new ConfigException(
+                    "process.roles has controller, but controller.quorum.voters="
+                            + String.join(",", texts) + " does not name node.id=" + nodeId + ". In a new cluster, add "
+                            + nodeId
+                            + "@host:port to it on all nodes. The voters of an existing cluster cannot change by this setting: give this node"
+                            + " process.roles=broker, or restart all controllers with controller.quorum.bootstrap.servers in its place.");
         }
         if (!parsed.isEmpty() && !controller && ids.contains(nodeId)) {
             throw new ConfigException("controller.quorum.voters=" + String.join(",", texts) + " names node.id=" + nodeId
@@ -49,6 +51,16 @@ final class QuorumAddresses {
                     "process.roles has no controller, so this node needs the controllers' addresses. Set"
                             + " controller.quorum.bootstrap.servers to host:port of some of them, or"
                             + " controller.quorum.voters to id@host:port of all.");
+        }
+        if (values.get(MoldauKeys.JOIN_ONLY) && (servers.isEmpty() || (controller && !voters.isEmpty()))) {
+            throw new ConfigException("moldau.join.only (--join) needs controller.quorum.bootstrap.servers, and on a"
+                    + " controller excludes controller.quorum.voters.");
+        }
+        if (controller
+                && values.get(MoldauKeys.QUORUM_MIN_VOTERS) > 0
+                && !values.get(ClusterKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE)) {
+            throw new ConfigException("moldau.quorum.min.voters lets voters leave when they stop, and this one would"
+                    + " not return. Set controller.quorum.auto.join.enable=true.");
         }
         return List.copyOf(servers);
     }

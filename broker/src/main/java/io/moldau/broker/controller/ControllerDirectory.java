@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What is known about the controllers: who they are, who is active, and who did not answer lately. Decides whom to
@@ -30,6 +31,7 @@ final class ControllerDirectory {
     private int leaderId = ControllerAddress.UNKNOWN;
     private int leaderEpoch = -1;
     private int turn;
+    private List<ControllerAddress> suggested = List.of();
 
     /// @param local the controller in this process, null if there is none
     /// @param voters those of `controller.quorum.voters`
@@ -72,6 +74,11 @@ final class ControllerDirectory {
         return changed;
     }
 
+    /// Replaces the addresses that are tried after all others.
+    synchronized void suggest(List<ControllerAddress> addresses) {
+        suggested = List.copyOf(addresses);
+    }
+
     /// The node of the active controller, as far as is known, or -1.
     synchronized int leaderId() {
         return leaderId;
@@ -80,7 +87,8 @@ final class ControllerDirectory {
     /// Every controller there is an address of: those with a number first, then the addresses nobody gave a number.
     synchronized List<ControllerAddress> all() {
         List<ControllerAddress> all = new ArrayList<>(byId.values());
-        for (ControllerAddress address : bootstrap) {
+        for (ControllerAddress address :
+                Stream.concat(bootstrap.stream(), suggested.stream()).toList()) {
             if (all.stream().noneMatch(known -> isSame(known, address))) {
                 all.add(address);
             }

@@ -1,11 +1,15 @@
 package io.moldau.broker.controller;
 
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.lifecycle.StartException;
+import io.moldau.common.Endpoint;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,11 +20,26 @@ public final class ControllerSeeds {
 
     private final NodeConfig config;
     private final List<ControllerAddress> bootstrap;
+    private final List<ControllerAddress> stored;
+
+    /// For a node that has stored no addresses.
+    public ControllerSeeds(NodeConfig config) {
+        this(config, List.of());
+    }
 
     /// Looks host names up.
-    public ControllerSeeds(NodeConfig config) {
+    ///
+    /// @param stored see [StoredControllers]
+    /// @throws StartException if the node is to join a cluster, and names no other node
+    public ControllerSeeds(NodeConfig config, List<ControllerAddress> stored) {
         this.config = config;
         this.bootstrap = othersOf(config);
+        this.stored = List.copyOf(stored);
+        if (config.get(MoldauKeys.JOIN_ONLY) && bootstrap.isEmpty()) {
+            throw new StartException("This node is to join a cluster, but the address that it names is its own"
+                    + " controller listener. Give a second node on this machine an id and ports of its own, for"
+                    + " example with --id 2.");
+        }
     }
 
     public List<ControllerAddress> voters() {
@@ -38,8 +57,17 @@ public final class ControllerSeeds {
         return bootstrap;
     }
 
-    /// Whether `controller.quorum.bootstrap.servers` begins with this node, or names no other.
+    /// Those of [#bootstrap], then the other controllers that the node knew in its last run.
+    public List<ControllerAddress> bootstrapAndStored() {
+        return Stream.concat(bootstrap.stream(), stored.stream()).toList();
+    }
+
+    /// Whether `controller.quorum.bootstrap.servers` begins with this node, or names no other; never for a node that
+    /// only joins.
     boolean isFirstBootstrapServer() {
+        if (config.get(MoldauKeys.JOIN_ONLY)) {
+            return false;
+        }
         if (bootstrap.isEmpty()) {
             return true;
         }
@@ -63,7 +91,8 @@ public final class ControllerSeeds {
         }
         try {
             for (InetAddress address : InetAddress.getAllByName(server.host())) {
-                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                if ((address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null)
+                        && (!config.get(MoldauKeys.JOIN_ONLY) || listensOn(config, address))) {
                     return true;
                 }
             }
@@ -73,5 +102,18 @@ public final class ControllerSeeds {
             LOG.debug("Cannot resolve a bootstrap server host={}", server.host(), e);
             return false;
         }
+    }
+
+    /// Several nodes of one machine may have the same port on different addresses.
+    private static boolean listensOn(NodeConfig config, InetAddress address) throws UnknownHostException {
+        for (Endpoint own : config.listeners()) {
+            if (config.isControllerListener(own.listenerName())) {
+                InetAddress bound = own.host().isEmpty() ? address : InetAddress.getByName(own.host());
+                if (bound.isAnyLocalAddress() || bound.equals(address)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

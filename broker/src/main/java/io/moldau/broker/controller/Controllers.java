@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ public final class Controllers implements AutoCloseable {
     private final Map<ControllerAddress, RemoteController> remotes = new HashMap<>();
     private final Supplier<MetadataPosition> seen;
     private final ForeignControllers foreign;
+    private volatile Supplier<List<ControllerAddress>> suggestions = List::of;
+    private volatile Consumer<List<ControllerAddress>> listener = _ -> {};
     private boolean closed;
 
     /// The controller in this process.
@@ -86,6 +89,18 @@ public final class Controllers implements AutoCloseable {
     /// Where to get metadata, one controller at a time.
     public ControllerChannels metadata() {
         return metadata;
+    }
+
+    /// Also tries the controllers that another instance knows, except the one in this process.
+    public void alsoTryThoseOf(Controllers other) {
+        suggestions = () -> other.all().stream()
+                .filter(address -> !address.equals(other.localAddress))
+                .toList();
+    }
+
+    /// Passes on whom each controller that knows a leader names, on a thread of the network.
+    public void reportTo(Consumer<List<ControllerAddress>> current) {
+        listener = current;
     }
 
     /// The node of the active controller, as far as is known, or -1.
@@ -157,6 +172,7 @@ public final class Controllers implements AutoCloseable {
 
     /// What the quorum's member in this process knows needs no message.
     private void askLocal() {
+        directory.suggest(suggestions.get());
         QuorumState state = local == null ? null : local.state().get();
         if (state == null) {
             return;
@@ -171,12 +187,13 @@ public final class Controllers implements AutoCloseable {
     }
 
     void learned(FetchMetadataResponse response) {
-        learned(
-                response.getLeaderId(),
-                response.getLeaderEpoch(),
-                response.getControllersList().stream()
-                        .map(known -> new ControllerAddress(known.getControllerId(), known.getHost(), known.getPort()))
-                        .toList());
+        List<ControllerAddress> named = response.getControllersList().stream()
+                .map(known -> new ControllerAddress(known.getControllerId(), known.getHost(), known.getPort()))
+                .toList();
+        learned(response.getLeaderId(), response.getLeaderEpoch(), named);
+        if (response.getLeaderId() >= 0 && !named.isEmpty()) {
+            listener.accept(named);
+        }
     }
 
     private void learned(int leaderId, int epoch, List<ControllerAddress> known) {

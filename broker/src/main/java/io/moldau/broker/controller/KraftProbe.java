@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether an address that should be a controller of ours is one of Apache Kafka, which closes the
-/// connection at each of our requests and so looks like one that is down.
+/// Finds out whether an address that should be a controller of ours is one of Apache Kafka, or a broker's
+/// listener. Both close the connection at each of our requests, and so look like a controller that is down.
 public final class KraftProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(KraftProbe.class);
@@ -19,7 +19,7 @@ public final class KraftProbe {
 
     private KraftProbe() {}
 
-    /// Completes with cause and remedy as soon as one is a KRaft controller, and otherwise never.
+    /// Completes with cause and remedy as soon as one is a KRaft controller or a broker, and otherwise never.
     public static CompletableFuture<String> find(List<ControllerAddress> addresses, PeerClients peers) {
         var found = new CompletableFuture<String>();
         for (ControllerAddress address : addresses) {
@@ -30,10 +30,13 @@ public final class KraftProbe {
                                 response) {
                             if (response == null) {
                                 LOG.debug("no ApiVersions response from {}", address.hostAndPort(), failure);
-                            } else if (servesKraftVotes(response.as(ApiVersionsResponseData.class))) {
+                            } else if (serves(response.as(ApiVersionsResponseData.class), ApiKey.VOTE)) {
                                 found.complete(address.hostAndPort() + " is a KRaft controller of Apache Kafka."
                                         + " Moldau and Kafka nodes cannot form one cluster. Stop all Kafka nodes and"
                                         + " run 'moldau adopt' on each, or copy the topics with MirrorMaker 2.");
+                            } else if (serves(response.as(ApiVersionsResponseData.class), ApiKey.PRODUCE)) {
+                                found.complete(address.hostAndPort() + " is a broker's listener for clients. Name a"
+                                        + " controller listener instead; by default its port is 9093.");
                             }
                         }
                     });
@@ -41,7 +44,7 @@ public final class KraftProbe {
         return found;
     }
 
-    private static boolean servesKraftVotes(ApiVersionsResponseData response) {
-        return response.apiKeys().stream().anyMatch(api -> api.apiKey() == ApiKey.VOTE.id());
+    private static boolean serves(ApiVersionsResponseData response, ApiKey key) {
+        return response.apiKeys().stream().anyMatch(api -> api.apiKey() == key.id());
     }
 }

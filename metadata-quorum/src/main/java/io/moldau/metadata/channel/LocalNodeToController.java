@@ -8,6 +8,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.Controller;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.FetchMetadataRequest;
@@ -34,7 +35,18 @@ public final class LocalNodeToController implements NodeToController {
 
     public LocalNodeToController(
             Uuid clusterId, MetadataQuorum quorum, Controller controller, MetadataFetchService fetches, Time time) {
-        this.quorumRequests = new QuorumRequests(clusterId, quorum, controller, fetches, time);
+        this(clusterId, quorum, controller, fetches, time, ControllerMetrics.NONE);
+    }
+
+    /// @param events hears of changes of the voters
+    public LocalNodeToController(
+            Uuid clusterId,
+            MetadataQuorum quorum,
+            Controller controller,
+            MetadataFetchService fetches,
+            Time time,
+            ControllerMetrics events) {
+        this.quorumRequests = new QuorumRequests(clusterId, quorum, controller, fetches, time, events);
         this.clusterId = clusterId;
         this.quorum = quorum;
         this.controller = controller;

@@ -8,6 +8,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.event.EventLoop;
+import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.message.ControllerAddress;
@@ -269,6 +270,18 @@ public final class MetadataFetchService implements AutoCloseable {
                         .setControllerId(voter.nodeId())
                         .setHost(voter.host())
                         .setPort(voter.port()));
+            }
+        }
+        if (state.voters().isEmpty()) {
+            // A controller that is no voter may be the only one that the node's settings name.
+            for (ControllerRegistration registered :
+                    quorum.applied().image().cluster().controllers()) {
+                registered.listeners().stream()
+                        .findFirst()
+                        .ifPresent(listener -> response.addControllers(ControllerAddress.newBuilder()
+                                .setControllerId(registered.id())
+                                .setHost(listener.host())
+                                .setPort(listener.port())));
             }
         }
         return response;

@@ -8,6 +8,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.Controller;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quorum.QuorumDescription;
@@ -42,15 +43,23 @@ final class QuorumRequests {
 
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final long REMOVE_TIMEOUT_MS = 20_000;
+    private static final long SILENT_MS = 3000;
 
     private final Uuid clusterId;
     private final MetadataQuorum quorum;
     private final Controller controller;
     private final MetadataFetchService fetches;
     private final Time time;
+    private final ControllerMetrics events;
 
     QuorumRequests(
-            Uuid clusterId, MetadataQuorum quorum, Controller controller, MetadataFetchService fetches, Time time) {
+            Uuid clusterId,
+            MetadataQuorum quorum,
+            Controller controller,
+            MetadataFetchService fetches,
+            Time time,
+            ControllerMetrics events) {
+        this.events = events;
         this.clusterId = clusterId;
         this.quorum = quorum;
         this.controller = controller;
@@ -64,7 +73,7 @@ final class QuorumRequests {
         return switch (request) {
             case DescribeQuorumRequestData data -> leading(() -> describe(data, context.apiVersion() >= 2));
             case AddRaftVoterRequestData data -> leading(() -> add(data, context));
-            case RemoveRaftVoterRequestData data -> leading(() -> remove(data));
+            case RemoveRaftVoterRequestData data -> leading(() -> remove(data, context));
             case UpdateRaftVoterRequestData data -> leading(() -> update(data, context));
             default -> null;
         };
@@ -126,10 +135,12 @@ final class QuorumRequests {
                         withDirectories));
     }
 
-    /// Voters that configuration names have no directories there.
-    private static boolean isOf(QuorumDescription.Replica voter, QuorumDescription.Replica follower) {
+    /// Voters that came from `controller.quorum.voters` have no directories. In a dynamic quorum, a node that fetches
+    /// while such a voter is silent is its successor on a new disk.
+    private boolean isOf(QuorumDescription.Replica voter, QuorumDescription.Replica follower) {
+        boolean succeeded = !quorum.hasFixedVoters() && follower.lastFetchMs() - voter.lastFetchMs() > SILENT_MS;
         return voter.nodeId() == follower.nodeId()
-                && (voter.directoryId().equals(Uuid.ZERO)
+                && ((voter.directoryId().equals(Uuid.ZERO) && !succeeded)
                         || follower.directoryId().equals(Uuid.ZERO)
                         || voter.directoryId().equals(follower.directoryId()));
     }
@@ -200,7 +211,8 @@ final class QuorumRequests {
         return answered(
                 requireLevel(voter)
                         .thenCompose(_ ->
-                                quorum.addVoter(voter, Math.clamp(leftMs, 1, Math.max(1, request.timeoutMs())))),
+                                quorum.addVoter(voter, Math.clamp(leftMs, 1, Math.max(1, request.timeoutMs()))))
+                        .thenRun(() -> events.voterChanged(context, voter.key(), true)),
                 new AddRaftVoterResponseData().setErrorMessage(null),
                 refused);
     }
@@ -225,7 +237,7 @@ final class QuorumRequests {
         });
     }
 
-    private CompletableFuture<Message> remove(RemoveRaftVoterRequestData request) {
+    private CompletableFuture<Message> remove(RemoveRaftVoterRequestData request, ControllerContext context) {
         Function<ApiException, Message> refused = failure -> new RemoveRaftVoterResponseData()
                 .setErrorCode(failure.error().code())
                 .setErrorMessage(failure.getMessage());
@@ -233,8 +245,10 @@ final class QuorumRequests {
         if (wrong != null) {
             return CompletableFuture.completedFuture(refused.apply(wrong));
         }
+        String key = new Voter(request.voterId(), request.voterDirectoryId(), "", 0).key();
         return answered(
-                quorum.removeVoter(request.voterId(), request.voterDirectoryId(), REMOVE_TIMEOUT_MS),
+                quorum.removeVoter(request.voterId(), request.voterDirectoryId(), REMOVE_TIMEOUT_MS)
+                        .thenRun(() -> events.voterChanged(context, key, false)),
                 new RemoveRaftVoterResponseData().setErrorMessage(null),
                 refused);
     }

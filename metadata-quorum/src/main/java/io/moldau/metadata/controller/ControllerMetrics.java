@@ -33,4 +33,9 @@ public interface ControllerMetrics {
 
     /// What a client asked to be changed is committed.
     default void changed(MetadataChange change) {}
+
+    /// A voter was added or removed. Called on any thread.
+    ///
+    /// @param voter its key
+    default void voterChanged(ControllerContext by, String voter, boolean added) {}
 }

@@ -103,6 +103,11 @@ public interface MetadataQuorum extends AutoCloseable {
         return CompletableFuture.completedFuture(levels);
     }
 
+    /// Whether this controller runs with `controller.quorum.voters`.
+    default boolean hasFixedVoters() {
+        return true;
+    }
+
     /// Makes a controller a voter, once it has the log. It must run and be reachable. Asked of the leader.
     ///
     /// Completes when the change is committed. Fails with [ApiException]: NOT_CONTROLLER, DUPLICATE_VOTER,
@@ -112,7 +117,8 @@ public interface MetadataQuorum extends AutoCloseable {
         return CompletableFuture.failedFuture(fixedVoters());
     }
 
-    /// Removes a voter. Fails like [#addVoter], and with VOTER_NOT_FOUND. A leader that is to go hands leadership over
+    /// Removes a voter. Fails like [#addVoter], with VOTER_NOT_FOUND, and with INVALID_REQUEST if no
+    /// majority of the remaining voters responds. A leader that is to go hands leadership over
     /// and answers NOT_CONTROLLER: the next one is to be asked.
     default CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId, long timeoutMs) {
         return CompletableFuture.failedFuture(fixedVoters());

@@ -4,7 +4,7 @@ import io.moldau.common.Uuid;
 
 /// A member of the metadata quorum.
 ///
-/// @param directoryId the directory of its log; zero for a voter of a static list, which does not name directories
+/// @param directoryId the directory of its log; zero for a voter that came from `controller.quorum.voters`
 /// @param host and port: where other voters reach it; an empty host for a lone voter that nobody needs to reach
 public record Voter(int nodeId, Uuid directoryId, String host, int port) {
 
@@ -14,7 +14,8 @@ public record Voter(int nodeId, Uuid directoryId, String host, int port) {
         return directoryId.equals(Uuid.ZERO) ? Integer.toString(nodeId) : nodeId + "." + directoryId;
     }
 
-    /// Whether a [#key()] is that of a voter which configuration names.
+    /// Whether a [#key()] is that of a voter which came from `controller.quorum.voters`. It keeps the key when the
+    /// quorum becomes dynamic.
     public static boolean isFixed(String key) {
         return key.indexOf('.') < 0;
     }

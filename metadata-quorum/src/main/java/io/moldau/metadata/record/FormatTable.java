@@ -153,6 +153,7 @@ final class FormatTable {
                             + " started_ms started_nanos searching to_own_address highest_level"),
 
             // Level 2: changes of the quorum
+            row(LEVEL_2, "ControllerStatus", "voters voters_settled"),
 
             // Level 2: recovery of the quorum
 

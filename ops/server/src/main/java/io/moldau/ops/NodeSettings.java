@@ -13,12 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Puts a node's settings together. Each of these wins over those before it: the file, Kafka's variables (in the
-/// container image), `MOLDAU_` variables, single keys of the command line, `--data`.
+/// container image), `MOLDAU_` variables, single keys of the command line, its other options.
 public final class NodeSettings {
 
     private static final String LOG_DIRS = "log.dirs";
     private static final String LOG_DIR = "log.dir";
-    private static final Path DEFAULT_DATA = Path.of("data");
 
     /// The settings with placeholders resolved, and what was found while they were read.
     public record Loaded(Map<String, String> settings, Findings findings) {
@@ -71,6 +70,7 @@ public final class NodeSettings {
         Map<String, String> own = EnvironmentSettings.of(environment, findings);
         settings.putAll(own);
         settings.putAll(arguments.overrides());
+        arguments.node().applyTo(settings, file.isEmpty() && image == null);
         arguments.data().ifPresent(data -> settings.put(LOG_DIRS, absolute(data, findings)));
         if (image != null) {
             if (file.isEmpty() && arguments.overrides().keySet().stream().noneMatch(key -> key.endsWith("listeners"))) {
@@ -86,7 +86,7 @@ public final class NodeSettings {
             image.addData(settings, chosen, ofFile ? null : namedData);
         }
         if (!settings.containsKey(LOG_DIRS) && !settings.containsKey(LOG_DIR)) {
-            settings.put(LOG_DIRS, absolute(DEFAULT_DATA, findings));
+            settings.put(LOG_DIRS, absolute(Path.of(arguments.node().defaultData()), findings));
         }
         ConfigProviders.resolve(settings, environment, findings);
         LoginSection.add(settings, image == null ? Optional.empty() : image.jaasFile(), findings);

@@ -14,7 +14,12 @@ import java.util.Optional;
 /// @param data      the folder for topics and metadata
 /// @param config    a file of Kafka broker properties
 /// @param overrides single keys, in the order given; the last value of a key wins
-record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, String> overrides) {
+/// @param node      id, roles, address and the cluster to join
+record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, String> overrides, NodeOptions node) {
+
+    StartArguments(Optional<Path> data, Optional<Path> config, Map<String, String> overrides) {
+        this(data, config, overrides, NodeOptions.NONE);
+    }
 
     StartArguments {
         overrides = Collections.unmodifiableMap(new LinkedHashMap<>(overrides));
@@ -24,13 +29,14 @@ record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, St
         Optional<Path> data = Optional.empty();
         Optional<Path> config = Optional.empty();
         var overrides = new LinkedHashMap<String, String>();
+        var node = NodeOptions.NONE;
         for (int i = 0; i < words.size(); i++) {
             var word = words.get(i);
             // Both `--data DIR` and `--data=DIR` are common; accept either.
             int equals = word.startsWith("--") ? word.indexOf('=') : -1;
             var option = equals < 0 ? word : word.substring(0, equals);
             switch (option) {
-                case "--data", "--config", "-o", "--override" -> {
+                case "--data", "--config", "-o", "--override", "--id", "--join", "--roles", "--host", "--port" -> {
                     String value;
                     if (equals >= 0) {
                         value = word.substring(equals + 1);
@@ -42,19 +48,21 @@ record StartArguments(Optional<Path> data, Optional<Path> config, Map<String, St
                     switch (option) {
                         case "--data" -> data = Optional.of(path(option, value));
                         case "--config" -> config = Optional.of(path(option, value));
-                        default -> putOverride(overrides, option, value);
+                        case "-o", "--override" -> putOverride(overrides, option, value);
+                        default -> node = node.with(option, value);
                     }
                 }
                 default -> {
                     if (word.startsWith("-")) {
                         throw new UsageException("Unknown option '" + word
-                                + "' for start; it takes FILE, --data DIR, --config FILE and -o KEY=VALUE.");
+                                + "' for start; it takes FILE, --data DIR, --config FILE and -o KEY=VALUE, and --id,"
+                                + " --join, --roles, --host and --port.");
                     }
                     config = onlyFile(config, path("--config", word));
                 }
             }
         }
-        return new StartArguments(data, config, overrides);
+        return new StartArguments(data, config, overrides, node);
     }
 
     private static Optional<Path> onlyFile(Optional<Path> earlier, Path file) {

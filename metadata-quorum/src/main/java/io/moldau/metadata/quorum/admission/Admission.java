@@ -71,7 +71,37 @@ public final class Admission implements AutoCloseable {
             boolean hasLeader,
             boolean leading,
             int voters,
-            List<PeerAddress> others) {}
+            List<PeerAddress> others,
+            VoterSet voterSet) {
+
+        /// Without the voters' keys.
+        public MemberState(
+                String key,
+                Uuid incarnation,
+                long currentTerm,
+                LogPosition last,
+                LogPosition committed,
+                LogPosition applied,
+                boolean hasMetadata,
+                boolean hasLeader,
+                boolean leading,
+                int voters,
+                List<PeerAddress> others) {
+            this(
+                    key,
+                    incarnation,
+                    currentTerm,
+                    last,
+                    committed,
+                    applied,
+                    hasMetadata,
+                    hasLeader,
+                    leading,
+                    voters,
+                    others,
+                    VoterSet.UNKNOWN);
+        }
+    }
 
     private final AdmissionSettings settings;
     private final AdmissionFiles files;
@@ -323,6 +353,22 @@ public final class Admission implements AutoCloseable {
         });
         // The thread may have ended, or wait for a disk.
         return levels.completeOnTimeout(Map.of(), LEVELS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Asks these controllers now for their status. Never fails; one that does not respond is left out.
+    public CompletableFuture<List<ControllerStatus>> statuses(List<Voter> controllers) {
+        var statuses = new CompletableFuture<List<ControllerStatus>>();
+        thread.later(0, () -> {
+            var _ = peers.ask(PeerLevels.addresses(controllers), status(memberState()))
+                    .thenAccept(survey ->
+                            statuses.complete(List.copyOf(survey.statuses().values())));
+        });
+        return statuses.completeOnTimeout(List.of(), LEVELS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Whether a leader has reported that this voter was removed.
+    public boolean isRemoved(MemberState own) {
+        return MembershipRules.isRemoved(own, peers.latest());
     }
 
     // ---- Its own thread.

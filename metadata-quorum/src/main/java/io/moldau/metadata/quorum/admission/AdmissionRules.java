@@ -126,10 +126,12 @@ final class AdmissionRules {
                 continue;
             }
             String who = "Controller " + id(other) + " at " + address;
-            if (!other.getFixedVotersList().equals(own.getFixedVotersList())) {
-                return Optional.of(who + " runs with " + voters(other) + ", this one with " + voters(own)
-                        + ". Give all controllers the voters that the cluster was founded with; the ids in"
-                        + " controller.quorum.voters cannot change.");
+            if (!other.getFixedVotersList().equals(own.getFixedVotersList())
+                    && !MembershipRules.isConversion(own, other)) {
+                return Optional.of(
+                        who + " runs with " + voters(other) + ", this one with " + voters(own)
+                                + ". Give all controllers the voters that the cluster was founded with; the ids in"
+                                + " controller.quorum.voters cannot change. If the quorum has become dynamic, remove that setting.");
             }
             boolean expected = !settings.isFixed()
                     || settings.fixedVoters().stream()

@@ -94,7 +94,9 @@ final class OwnStatus {
                     .setLastTerm(state.last().term())
                     .setLastIndex(state.last().index())
                     .setCommittedTerm(state.committed().term())
-                    .setCommittedIndex(state.committed().index());
+                    .setCommittedIndex(state.committed().index())
+                    .addAllVoters(state.voterSet().keys())
+                    .setVotersSettled(state.voterSet().settled());
         }
         return status;
     }

@@ -74,7 +74,8 @@ final class Standing {
                         .distinct()
                         .count()
                 + responses.older().size();
-        heardEnough |= AdmissionRules.hasHeardEnough(voters, (int) heard);
+        heardEnough |= AdmissionRules.hasHeardEnough(
+                MembershipRules.largestQuorum(voters, responses.statuses().values()), (int) heard);
     }
 
     void heardFromLeader(long term, long committedIndex) {

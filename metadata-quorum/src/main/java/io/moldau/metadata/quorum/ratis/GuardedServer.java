@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
 import io.moldau.metadata.quorum.admission.LogPosition;
 import io.moldau.metadata.quorum.transport.RaftMessage;
@@ -97,7 +98,8 @@ final class GuardedServer {
             case START_ELECTION ->
                 CompletableFuture.completedFuture(RaftBytes.answer(
                         startElection(RaftBytes.parse(StartLeaderElectionRequestProto.parser(), request))));
-            case WATCH, LEADER_GONE, PREPARE_TO_JOIN, STATUS -> throw new IOException(kind + " is not handled here");
+            case WATCH, LEADER_GONE, PREPARE_TO_JOIN, STATUS, REMOVED ->
+                throw new IOException(kind + " is not handled here");
         };
     }
 
@@ -152,11 +154,28 @@ final class GuardedServer {
         if (!admission.mayVoteFor(position(request.getCandidateLastEntry()))) {
             throw new IOException("this voter is recovering, or knows of committed entries that the candidate lacks");
         }
-        RequestVoteReplyProto reply = server.requestVote(request);
+        RequestVoteReplyProto reply = server.requestVote(recognized(request));
         votes.answering(request, reply);
         // A candidate ignores the vote of an empty log (RATIS-1995). That would also hit a founder that has no entry
         // yet and a voter that an operator resumed; the admission has already decided whose vote counts.
         return reply.toBuilder().clearLastEntry().build();
+    }
+
+    /// Ratis refuses a candidate that is not among the voters in its log. A voter that was down while others
+    /// were added would then block every election that needs its vote. For such a candidate with a longer log,
+    /// Ratis is asked in this voter's own name: it compares terms and logs, and grants no further vote in that
+    /// term to a voter that it knows. [VoteMark] has the real candidate, and refuses any other.
+    private RequestVoteRequestProto recognized(RequestVoteRequestProto request) {
+        RaftRpcRequestProto header = request.getServerRequest();
+        String candidate = header.getRequestorId().toStringUtf8();
+        if (Voter.isFixed(candidate)
+                || !log.isStranger(candidate)
+                || position(log.last()).reaches(position(request.getCandidateLastEntry()))) {
+            return request;
+        }
+        return request.toBuilder()
+                .setServerRequest(header.toBuilder().setRequestorId(header.getReplyId()))
+                .build();
     }
 
     StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {

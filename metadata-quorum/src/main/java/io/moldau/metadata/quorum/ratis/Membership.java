@@ -3,26 +3,25 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.common.time.Time;
+import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.Admission;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
@@ -31,7 +30,6 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,37 +44,41 @@ final class Membership {
 
     private static final long PREPARE_TIMEOUT_MS = 20_000;
 
-    private final RaftPeerId selfId;
-    private final RaftGroupId groupId;
-    private final ClientId clientId;
-    private final AtomicLong callIds;
+    private static final long NOTICE_TIMEOUT_MS = 1000;
+
+    private final RaftMember member;
+    private final boolean fixed;
+    private final QuorumReads reads;
+    private final Admission admission;
     private final RaftTransport transport;
+    private final Time time;
     private final Executor executor;
     private final Runnable handOver;
-    private final AtomicBoolean changing = new AtomicBoolean();
 
+    /// @param fixed whether this controller runs with `controller.quorum.voters`
     /// @param executor where Ratis may be waited for
     /// @param handOver gives leadership to another voter
     Membership(
-            RaftPeerId selfId,
-            RaftGroupId groupId,
-            ClientId clientId,
-            AtomicLong callIds,
+            RaftMember member,
+            boolean fixed,
+            QuorumReads reads,
+            Admission admission,
             RaftTransport transport,
+            Time time,
             Executor executor,
             Runnable handOver) {
-        this.selfId = selfId;
-        this.groupId = groupId;
-        this.clientId = clientId;
-        this.callIds = callIds;
+        this.time = time;
+        this.member = member;
+        this.fixed = fixed;
+        this.reads = reads;
+        this.admission = admission;
         this.transport = transport;
         this.executor = executor;
         this.handOver = handOver;
     }
 
-    CompletableFuture<Void> add(
-            @Nullable RaftServer server, RaftServer.@Nullable Division division, Voter voter, long timeoutMs) {
-        return change(server, division, timeoutMs, (leader, voters) -> {
+    CompletableFuture<Void> add(Voter voter, long timeoutMs) {
+        return change(timeoutMs, (leader, voters, _) -> {
             for (Voter existing : voters) {
                 if (existing.nodeId() == voter.nodeId()) {
                     throw new ApiException(
@@ -101,13 +103,8 @@ final class Membership {
         });
     }
 
-    CompletableFuture<Void> remove(
-            @Nullable RaftServer server,
-            RaftServer.@Nullable Division division,
-            int nodeId,
-            Uuid directoryId,
-            long timeoutMs) {
-        return change(server, division, timeoutMs, (leader, voters) -> {
+    CompletableFuture<Void> remove(int nodeId, Uuid directoryId, long timeoutMs) {
+        return change(timeoutMs, (leader, voters, responding) -> {
             Voter leaving = voters.stream()
                     .filter(voter ->
                             voter.nodeId() == nodeId && voter.directoryId().equals(directoryId))
@@ -119,76 +116,123 @@ final class Membership {
             if (voters.size() == 1) {
                 throw new ApiException(Errors.INVALID_REQUEST, "The only voter cannot be removed.");
             }
-            if (leaving.key().equals(selfId.toString())) {
+            requireMajorityWithout(leaving, voters, responding);
+            if (leaving.key().equals(member.selfId.toString())) {
                 handOver.run();
                 throw new ApiException(
                         Errors.NOT_CONTROLLER, "This controller hands leadership over before it is removed; retry.");
             }
-            List<RaftPeer> current = division == null
-                    ? List.of()
-                    : new ArrayList<>(division.getRaftConf().getCurrentPeers());
+            List<RaftPeer> current = peers(voters);
             List<RaftPeer> next = current.stream()
                     .filter(peer -> !peer.getId().toString().equals(leaving.key()))
                     .toList();
             return configured(
-                    leader,
-                    SetConfigurationRequest.Arguments.newBuilder()
-                            .setServersInCurrentConf(current)
-                            .setServersInNewConf(next)
-                            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                            .build());
+                            leader,
+                            SetConfigurationRequest.Arguments.newBuilder()
+                                    .setServersInCurrentConf(current)
+                                    .setServersInNewConf(next)
+                                    .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                                    .build())
+                    .thenRun(() -> notifyRemoved(leaving));
         });
     }
 
-    private interface Plan {
-        CompletableFuture<Void> start(RaftServer leader, Collection<Voter> voters);
+    /// Ratis' own peers, which have the addresses that it stored.
+    private List<RaftPeer> peers(Collection<Voter> voters) {
+        RaftServer.Division division = member.division;
+        if (division == null) {
+            throw new ApiException(Errors.NOT_CONTROLLER);
+        }
+        return division.getRaftConf().getCurrentPeers().stream()
+                .filter(peer -> keys(voters).contains(peer.getId().toString()))
+                .toList();
     }
 
-    private CompletableFuture<Void> change(
-            @Nullable RaftServer server, RaftServer.@Nullable Division division, long timeoutMs, Plan plan) {
-        if (server == null || division == null || !division.getInfo().isLeader()) {
+    /// Ratis would append the change, which the remaining voters could neither commit nor take back.
+    private static void requireMajorityWithout(Voter leaving, Collection<Voter> voters, Set<String> responding) {
+        List<Integer> silent = voters.stream()
+                .filter(voter -> !voter.equals(leaving) && !responding.contains(voter.key()))
+                .map(Voter::nodeId)
+                .sorted()
+                .toList();
+        int remaining = voters.size() - 1;
+        if (remaining - silent.size() <= remaining / 2) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "Without voter " + leaving.nodeId() + " the quorum would lose its majority, because the voters "
+                            + silent + " do not respond. Start or remove those first.");
+        }
+    }
+
+    /// Ratis stops sending to a removed voter before the entry that removes it.
+    private void notifyRemoved(Voter voter) {
+        ByteBuffer note = new PeerNote(0, member.selfId.toString(), voter.key(), 0, -1).encode();
+        var _ = transport
+                .send(voter.host(), voter.port(), RaftMessage.REMOVED, note, NOTICE_TIMEOUT_MS)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("voter {} learns of its removal when it returns", voter.key(), failure);
+                    }
+                });
+    }
+
+    private interface Plan {
+        /// @param responding the keys of the voters that run
+        CompletableFuture<Void> start(RaftServer leader, Collection<Voter> voters, Set<String> responding);
+    }
+
+    private CompletableFuture<Void> change(long timeoutMs, Plan plan) {
+        RaftServer server = member.server;
+        if (server == null || !reads.state().leading()) {
             return CompletableFuture.failedFuture(new ApiException(Errors.NOT_CONTROLLER));
         }
-        List<Voter> voters = division.getRaftConf().getCurrentPeers().stream()
-                .map(RatisQuorum::voter)
-                .toList();
-        if (voters.stream().anyMatch(voter -> voter.directoryId().equals(Uuid.ZERO))) {
-            return CompletableFuture.failedFuture(new ApiException(
-                    Errors.UNSUPPORTED_VERSION,
-                    "The voters of this cluster are fixed by controller.quorum.voters and cannot change; keep that"
-                            + " setting. Only a cluster that was founded without it can add and remove voters."));
+        if (fixed) {
+            return CompletableFuture.failedFuture(stillFixed(List.of(Voter.nodeId(member.selfId.toString()))));
         }
-        if (!changing.compareAndSet(false, true)) {
+        if (!member.changingVoters.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(busy());
         }
-        var done = new CompletableFuture<Void>();
-        try {
-            executor.execute(() -> started(() -> plan.start(server, voters)).whenComplete((ok, failure) -> {
-                changing.set(false);
-                if (failure == null) {
-                    done.complete(null);
-                } else {
-                    done.completeExceptionally(asApiException(failure));
-                }
-            }));
-        } catch (RejectedExecutionException e) {
-            changing.set(false);
-            return CompletableFuture.failedFuture(new ApiException(Errors.NOT_CONTROLLER));
-        }
-        return done.orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+        List<Voter> voters = reads.state().voters();
+        List<Voter> others = voters.stream()
+                .filter(voter -> !voter.key().equals(member.selfId.toString()))
+                .toList();
+        long askedMs = time.milliseconds();
+        return admission
+                .statuses(others)
+                .thenComposeAsync(
+                        statuses -> plan.start(server, voters, responding(voters, statuses, askedMs)), executor)
+                .whenComplete((_, _) -> member.changingVoters.set(false))
+                // A copy, so that the timeout does not keep the flag from being cleared.
+                .copy()
+                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asApiException(failure)));
     }
 
-    private interface Start {
-        CompletableFuture<Void> run();
+    /// @throws ApiException if one of them runs with `controller.quorum.voters`: it would refuse its next start
+    private Set<String> responding(List<Voter> voters, List<ControllerStatus> statuses, long askedMs) {
+        List<ControllerStatus> ofVoters = statuses.stream()
+                .filter(status -> keys(voters).contains(status.getKey()))
+                .toList();
+        List<Integer> withSetting = ofVoters.stream()
+                .filter(status -> status.getFixedVotersCount() > 0)
+                .map(status -> status.getController().getControllerId())
+                .sorted()
+                .toList();
+        if (!withSetting.isEmpty()) {
+            throw stillFixed(withSetting);
+        }
+        // A busy voter may miss the deadline of a status. Earlier heartbeats prove nothing: it may have just stopped.
+        Set<String> responding = new HashSet<>(reads.heardAfter(askedMs));
+        responding.add(member.selfId.toString());
+        ofVoters.forEach(status -> responding.add(status.getKey()));
+        return responding;
     }
 
-    private static CompletableFuture<Void> started(Start start) {
-        try {
-            return start.run();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    private static ApiException stillFixed(List<Integer> controllers) {
+        return new ApiException(
+                Errors.UNSUPPORTED_VERSION,
+                "The voters are fixed by controller.quorum.voters on the controllers " + controllers + ". "
+                        + StoredVoters.CONVERSION);
     }
 
     private static ApiException busy() {
@@ -201,7 +245,7 @@ final class Membership {
 
     /// The new voter opens a log that waits for a leader, and for nobody's vote.
     private CompletableFuture<Void> prepared(Voter voter) {
-        ByteBuffer note = new PeerNote(0, selfId.toString(), voter.key(), 0, -1).encode();
+        ByteBuffer note = new PeerNote(0, member.selfId.toString(), voter.key(), 0, -1).encode();
         return transport
                 .send(voter.host(), voter.port(), RaftMessage.PREPARE_TO_JOIN, note, PREPARE_TIMEOUT_MS)
                 .handle((answer, failure) -> {
@@ -224,7 +268,11 @@ final class Membership {
     private CompletableFuture<Void> configured(RaftServer leader, SetConfigurationRequest.Arguments arguments) {
         try {
             return leader.setConfigurationAsync(new SetConfigurationRequest(
-                            clientId, selfId, groupId, callIds.incrementAndGet(), arguments))
+                            member.clientId,
+                            member.selfId,
+                            member.groupId,
+                            member.callIds.incrementAndGet(),
+                            arguments))
                     .thenAccept(reply -> {
                         if (!reply.isSuccess()) {
                             throw new CompletionException(reply.getException());
@@ -242,6 +290,7 @@ final class Membership {
         }
         return switch (cause) {
             case ApiException api -> api;
+            case RejectedExecutionException e -> new ApiException(Errors.NOT_CONTROLLER);
             case NotLeaderException e -> new ApiException(Errors.NOT_CONTROLLER);
             case LeaderSteppingDownException e -> new ApiException(Errors.NOT_CONTROLLER);
             case LeaderNotReadyException e -> new ApiException(Errors.NOT_CONTROLLER);

@@ -8,6 +8,8 @@ import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -34,6 +36,14 @@ final class OwnLog {
 
     long currentTerm() {
         return division.getInfo().getCurrentTerm();
+    }
+
+    /// Whether this voter follows voters among which that key is not.
+    boolean isStranger(String key) {
+        RaftConfiguration voters = division.getRaftConf();
+        return !division.getInfo().isLeader()
+                && voters.getPeer(division.getId()) != null
+                && voters.getPeer(RaftPeerId.valueOf(key)) == null;
     }
 
     /// The last entry that Ratis has applied since the start.

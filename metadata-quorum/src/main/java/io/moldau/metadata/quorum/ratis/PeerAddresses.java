@@ -57,7 +57,7 @@ final class PeerAddresses {
     @Nullable
     Address find(String key) {
         Address address = fixed.get(key);
-        if (address == null && !Voter.isFixed(key)) {
+        if (address == null) {
             PeerAddress found = responded.apply(key);
             address = found == null ? registered.apply(Voter.nodeId(key)) : new Address(found.host(), found.port());
         }

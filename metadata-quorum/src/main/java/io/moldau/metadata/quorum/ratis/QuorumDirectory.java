@@ -34,7 +34,7 @@ public final class QuorumDirectory {
 
     private static final String CHECKSUM = "checksum=";
     private static final Set<String> KEYS =
-            Set.of("version", "cluster.id", "node.id", "directory.id", "opened", "voter", "checksum");
+            Set.of("version", "cluster.id", "node.id", "directory.id", "opened", "voter", "fixed", "checksum");
 
     private final Path path;
     private final Uuid clusterId;
@@ -42,6 +42,7 @@ public final class QuorumDirectory {
     private final Uuid directoryId;
     private boolean opened;
     private volatile boolean voter;
+    private volatile boolean fixedKey;
 
     /// The level whose formats may be written here. It is stored as the version of `quorum.properties`, which
     /// every release checks. Written under this object's lock.
@@ -95,6 +96,7 @@ public final class QuorumDirectory {
                 // Earlier releases knew nothing but voters.
                 Boolean.parseBoolean(properties.getProperty("voter", properties.getProperty("opened"))));
         directory.stamp = stamp(properties, file);
+        directory.fixedKey = Boolean.parseBoolean(properties.getProperty("fixed"));
         if (directory.nodeId != nodeId) {
             throw new IOException(path + " belongs to node " + directory.nodeId + ", but this is node " + nodeId
                     + ": set node.id=" + directory.nodeId + " or give this node a directory of its own");
@@ -257,6 +259,26 @@ public final class QuorumDirectory {
         }
     }
 
+    /// The directory id in this node's key as a voter: zero while it has the key that `controller.quorum.voters` gave
+    /// it.
+    /// Stored from level 2 on. The log cannot say this, since a new disk replays the entries that name the old key.
+    public Uuid voterDirectoryId() {
+        return fixedKey ? Uuid.ZERO : directoryId;
+    }
+
+    synchronized void markFixedKey(boolean now) throws IOException {
+        if (fixedKey != now) {
+            fixedKey = now;
+            if (isAtLeast(MoldauVersion.LEVEL_2)) {
+                store();
+            }
+        }
+    }
+
+    boolean isAtLeast(MoldauVersion level) {
+        return stamp.isAtLeast(level);
+    }
+
     private synchronized void store() throws IOException {
         store(stamp);
     }
@@ -264,7 +286,8 @@ public final class QuorumDirectory {
     private void store(MoldauVersion level) throws IOException {
         String text =
                 "version=" + FileFormat.QUORUM_PROPERTIES.version(level) + "\ncluster.id=" + clusterId + "\nnode.id="
-                        + nodeId + "\ndirectory.id=" + directoryId + "\nopened=" + opened + "\nvoter=" + voter + "\n";
+                        + nodeId + "\ndirectory.id=" + directoryId + "\nopened=" + opened + "\nvoter=" + voter + "\n"
+                        + (fixedKey && level.isAtLeast(MoldauVersion.LEVEL_2) ? "fixed=true\n" : "");
         DurableFiles.replace(
                 path.resolve("quorum.properties"),
                 ByteBuffer.wrap((text + checksum(text)).getBytes(StandardCharsets.UTF_8)));

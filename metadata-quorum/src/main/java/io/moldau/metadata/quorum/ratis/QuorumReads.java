@@ -10,6 +10,7 @@ import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Admission;
 import io.moldau.metadata.quorum.admission.LogPosition;
 import io.moldau.metadata.quorum.admission.PeerAddress;
+import io.moldau.metadata.quorum.admission.VoterSet;
 import io.moldau.metadata.record.MetadataBatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -144,7 +146,25 @@ final class QuorumReads {
                         .filter(voter -> voter.nodeId() != config.self().nodeId()
                                 && !voter.host().isEmpty())
                         .map(voter -> new PeerAddress(voter.host(), voter.port()))
-                        .toList());
+                        .toList(),
+                voterSet());
+    }
+
+    private VoterSet voterSet() {
+        RaftServer.Division own = member.division;
+        if (own == null || member.serving == null) {
+            return VoterSet.UNKNOWN;
+        }
+        boolean changing = member.changingVoters.get();
+        RaftConfiguration voters = own.getRaftConf();
+        return new VoterSet(
+                voters.getCurrentPeers().stream()
+                        .map(peer -> peer.getId().toString())
+                        .toList(),
+                !changing
+                        && own.getInfo().isLeader()
+                        && voters.getPreviousPeers().isEmpty()
+                        && own.getInfo().getLastAppliedIndex() >= voters.getLogEntryIndex());
     }
 
     /// Null while no log is open.
@@ -179,6 +199,18 @@ final class QuorumReads {
         }
         QuorumState state = state();
         return new QuorumDescription(state.leaderId(), state.epoch(), log.getLastCommittedIndex() + 1, voters);
+    }
+
+    /// The keys of the followers that have responded to this leader after that time.
+    List<String> heardAfter(long sinceMs) {
+        RaftServer current = member.server;
+        if (current == null || !(current.getServerRpc() instanceof TransportRpc rpc)) {
+            return List.of();
+        }
+        return rpc.progress().entrySet().stream()
+                .filter(follower -> follower.getValue().lastAnswerMs() > sinceMs)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     long leadingSinceMs() {

@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.ratis;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -15,7 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class RaftMember {
 
     final RaftGroupId groupId;
-    final RaftPeerId selfId;
+
+    /// Changes only while no log is open: a former fixed voter is added again under its directory's id.
+    volatile RaftPeerId selfId;
+
+    /// This leader is adding or removing a voter. Written by [Membership].
+    final AtomicBoolean changingVoters = new AtomicBoolean();
+
     final ClientId clientId = ClientId.randomId();
     final AtomicLong callIds = new AtomicLong();
 

@@ -2,6 +2,7 @@ package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -71,6 +73,8 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// Longer than a leader waits for a new voter to catch up, see `raft.server.staging.timeout`.
     private static final long INVITATION_NANOS = TimeUnit.SECONDS.toNanos(40);
+
+    private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final RatisQuorumConfig config;
     private final QuorumDirectory directory;
@@ -109,12 +113,22 @@ public final class RatisQuorum implements MetadataQuorum {
     /// A log has been opened since the start.
     private volatile boolean opened;
 
+    private volatile boolean started;
+
+    /// A leader has removed this voter while it ran, and has not invited it since.
+    private volatile boolean dismissed;
+
+    private final CompletableFuture<Void> retired = new CompletableFuture<>();
+
     // Maintenance thread only.
     /// A leader that removed this node may invite it again before it has seen its removal: it stays until it is sure
     /// that nothing comes of the invitation.
     private boolean invited;
 
     private long invitedNanos;
+
+    /// Until then, messages to this voter were sent before its removal.
+    private long stragglersUntilNanos;
 
     /// A member that founds its quorum without listening for nodes of an earlier one, and reports no hazards.
     ///
@@ -161,7 +175,7 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     private static List<Voter> fixedVoters(RatisQuorumConfig config) {
-        return Voter.isFixed(config.self().key()) ? config.voters() : List.of();
+        return config.fixed() ? config.voters() : List.of();
     }
 
     /// @param admission of this controller, on the same directory; closed with the quorum
@@ -198,6 +212,7 @@ public final class RatisQuorum implements MetadataQuorum {
         this.sealing = new VoteSealing(transport, voteMark);
         this.transport = sealing;
         this.time = time;
+        this.stragglersUntilNanos = time.nanoseconds();
         this.metrics = metrics;
         this.faults = faults;
         this.names = new RaftNames(directory.raftDirectory(), directory.groupDirectory());
@@ -223,17 +238,20 @@ public final class RatisQuorum implements MetadataQuorum {
                         (kind, request) -> leaderWatch.onLeaderGone(request),
                         RaftMessage.PREPARE_TO_JOIN,
                         (kind, request) -> prepareToJoin(request),
+                        RaftMessage.REMOVED,
+                        (kind, request) -> removed(request),
                         RaftMessage.STATUS,
                         (kind, request) -> admission.onStatus(request)),
                 this::unserved);
         this.threads = new RatisThreads(config.self().nodeId());
         this.maintenance = scheduler(name + "-maintenance");
         this.membership = new Membership(
-                member.selfId,
-                member.groupId,
-                member.clientId,
-                member.callIds,
+                member,
+                config.fixed(),
+                reads,
+                admission,
                 transport,
+                time,
                 maintenance,
                 () -> resign(TRANSFER_TIMEOUT_MS));
     }
@@ -272,6 +290,7 @@ public final class RatisQuorum implements MetadataQuorum {
             close();
             throw e;
         }
+        started = true;
         snapshotScheduler.start();
         admission.attach(reads::memberState);
         var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
@@ -281,9 +300,16 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// Ratis would go by the stored voters in silence, and those of the new list could elect each other.
     private void checkStoredVoters() throws IOException {
-        Optional<String> mismatch = StoredVoters.mismatch(files.storedVoters(), fixedVoters(config));
+        boolean early = !config.fixed() && directory.isVoter() && !directory.isAtLeast(MoldauVersion.LEVEL_2);
+        Optional<String> mismatch = early
+                ? StoredVoters.tooEarlyToConvert(
+                        files.storedVoters(), config.self().nodeId())
+                : StoredVoters.mismatch(files.storedVoters(), fixedVoters(config));
         if (mismatch.isPresent()) {
             throw new IOException(mismatch.get() + " The log in " + directory.path() + " is unchanged.");
+        }
+        if (config.fixed()) {
+            directory.markFixedKey(true);
         }
     }
 
@@ -327,29 +353,47 @@ public final class RatisQuorum implements MetadataQuorum {
     /// A message of Raft has come while no log is open. On a network thread.
     private void unserved(RaftMessage kind, ByteBuffer request) {
         admission.addressedAsVoter();
-        if (kind == RaftMessage.HEARTBEAT
-                && fixedVoters(config).isEmpty()
-                && !admission.hadLog()
-                && isForSelf(request)) {
-            // The directory's id outlives the metadata log where only that was lost, and with it the voter's name.
-            inMaintenance(() -> {
-                if (listener != null && !opened && !admission.isFounder()) {
-                    admission.lostLog();
-                    expectLeader();
-                    openLater();
-                }
-            });
+        boolean needed = kind == RaftMessage.HEARTBEAT || (kind == RaftMessage.VOTE && !reads.hasLeader());
+        if (needed && started && !config.fixed() && isForSelf(kind, request)) {
+            inMaintenance(() -> countedAsVoter(kind));
         }
     }
 
-    private boolean isForSelf(ByteBuffer heartbeat) {
+    /// Others count this controller as a voter, but its log is closed. On the maintenance thread.
+    private void countedAsVoter(RaftMessage kind) {
+        QuorumListener told = listener;
+        if (told == null || member.server != null || member.closing || admission.isFounder()) {
+            return;
+        }
+        if (!opened && !admission.hadLog()) {
+            // The directory's id outlives the metadata log where only that was lost, and with it the voter's name.
+            if (kind == RaftMessage.HEARTBEAT) {
+                admission.lostLog();
+                expectLeader();
+                openLater();
+            }
+        } else if (time.nanoseconds() - stragglersUntilNanos >= 0) {
+            // It stopped while it was being added, or took itself for removed.
+            LOG.info("other voters count on this controller, so it opens its log: {}", member.selfId);
+            expectLeader();
+            try {
+                open(told);
+            } catch (IOException e) {
+                faults.handle("opening the metadata log", e);
+            }
+        }
+    }
+
+    private boolean isForSelf(RaftMessage kind, ByteBuffer request) {
         try {
-            RaftRpcRequestProto header = RaftBytes.parse(AppendEntriesRequestProto.parser(), heartbeat)
-                    .getServerRequest();
+            RaftRpcRequestProto header = kind == RaftMessage.VOTE
+                    ? RaftBytes.parse(RequestVoteRequestProto.parser(), request).getServerRequest()
+                    : RaftBytes.parse(AppendEntriesRequestProto.parser(), request)
+                            .getServerRequest();
             return header.getReplyId().equals(member.selfId.toByteString())
                     && header.getRaftGroupId().getId().equals(member.groupId.toByteString());
         } catch (IOException e) {
-            LOG.debug("a heartbeat cannot be read", e);
+            LOG.debug("a message of Raft cannot be read", e);
             return false;
         }
     }
@@ -508,12 +552,12 @@ public final class RatisQuorum implements MetadataQuorum {
 
     @Override
     public CompletableFuture<Void> addVoter(Voter voter, long timeoutMs) {
-        return membership.add(member.server, member.division, voter, timeoutMs);
+        return membership.add(voter, timeoutMs);
     }
 
     @Override
     public CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId, long timeoutMs) {
-        return membership.remove(member.server, member.division, nodeId, directoryId, timeoutMs);
+        return membership.remove(nodeId, directoryId, timeoutMs);
     }
 
     /// The leader is about to make this controller a voter: open a log for what it will send.
@@ -523,8 +567,11 @@ public final class RatisQuorum implements MetadataQuorum {
             try {
                 PeerNote note = PeerNote.decode(request);
                 QuorumListener told = listener;
-                boolean ready = note.sender().equals(member.selfId.toString()) && told != null && !member.closing;
+                String key = new Voter(directory.nodeId(), directory.directoryId(), "", 0).key();
+                boolean ready = !config.fixed() && note.sender().equals(key) && told != null && !member.closing;
                 if (ready) {
+                    takeKey(key);
+                    dismissed = false;
                     expectLeader();
                     admission.invited();
                 }
@@ -541,6 +588,62 @@ public final class RatisQuorum implements MetadataQuorum {
             }
         });
         return answer;
+    }
+
+    /// A leader adds no node id that votes, so a key from `controller.quorum.voters` has been removed by now.
+    private void takeKey(String key) throws IOException {
+        if (!key.equals(member.selfId.toString())) {
+            retire();
+            directory.markFixedKey(false);
+            member.selfId = RaftPeerId.valueOf(key);
+        }
+    }
+
+    /// The leader has removed this voter.
+    private CompletableFuture<ByteBuffer> removed(ByteBuffer request) {
+        try {
+            String key = PeerNote.decode(request).sender();
+            inMaintenance(() -> {
+                if (started && !config.fixed() && !member.closing && key.equals(member.selfId.toString())) {
+                    dismissed = true;
+                    invited = false;
+                    retire();
+                }
+            });
+            return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /// Whether a leader has removed this voter while it ran. It must not join again by itself then.
+    public boolean isDismissed() {
+        return dismissed;
+    }
+
+    /// Completes when this controller has ceased to be a voter for the first time since its start.
+    public CompletableFuture<Void> whenRetired() {
+        return retired.copy();
+    }
+
+    @Override
+    public boolean hasFixedVoters() {
+        return config.fixed();
+    }
+
+    /// A voter that was removed while it was down lacks committed entries, so it may not stand for election, which is
+    /// how Ratis would find out.
+    private boolean missedItsRemoval() {
+        try {
+            return !config.fixed()
+                    && !invited
+                    && directory.isVoter()
+                    && !reads.hasLeader()
+                    && admission.isRemoved(reads.memberState());
+        } catch (IOException e) {
+            LOG.warn("the metadata log cannot be read", e);
+            return false;
+        }
     }
 
     /// On the applying thread.
@@ -582,9 +685,7 @@ public final class RatisQuorum implements MetadataQuorum {
         if (member.closing || member.division == null) {
             return;
         }
-        boolean fixed =
-                config.voters().stream().anyMatch(voter -> voter.directoryId().equals(Uuid.ZERO));
-        if (fixed || (!directory.isVoter() && !invited)) {
+        if (config.fixed() || (!directory.isVoter() && !invited)) {
             faults.handle(
                     "metadata quorum",
                     new IllegalStateException(
@@ -620,6 +721,8 @@ public final class RatisQuorum implements MetadataQuorum {
         if (told != null) {
             told.onLeadershipLost();
         }
+        stragglersUntilNanos = time.nanoseconds() + STRAGGLERS_NANOS;
+        retired.complete(null);
     }
 
     @Override
@@ -689,6 +792,10 @@ public final class RatisQuorum implements MetadataQuorum {
             if (member.division == null) {
                 return;
             }
+        }
+        if (missedItsRemoval()) {
+            retire();
+            return;
         }
         if (commitMarking.advance()) {
             snapshotScheduler.snapshotIfDue(machine);

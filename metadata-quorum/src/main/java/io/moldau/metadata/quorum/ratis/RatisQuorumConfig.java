@@ -18,6 +18,8 @@ import java.util.Map;
 /// @param snapshotBytes a snapshot is due after so many bytes of entries
 /// @param snapshotIntervalMs or after so much time, if there was any entry
 /// @param raftProperties `raft.*` keys passed through to Ratis; they win over everything here
+/// @param fixed whether `voters` come from `controller.quorum.voters`. A voter that has dropped the setting keeps its
+/// key
 public record RatisQuorumConfig(
         Path directory,
         Uuid clusterId,
@@ -27,8 +29,33 @@ public record RatisQuorumConfig(
         int rpcTimeoutMaxMs,
         long snapshotBytes,
         long snapshotIntervalMs,
-        Map<String, String> raftProperties) {
+        Map<String, String> raftProperties,
+        boolean fixed) {
 
     public static final int DEFAULT_RPC_TIMEOUT_MIN_MS = 500;
     public static final int DEFAULT_RPC_TIMEOUT_MAX_MS = 1000;
+
+    /// For a voter whose key shows whether the voters are fixed.
+    public RatisQuorumConfig(
+            Path directory,
+            Uuid clusterId,
+            Voter self,
+            List<Voter> voters,
+            int rpcTimeoutMinMs,
+            int rpcTimeoutMaxMs,
+            long snapshotBytes,
+            long snapshotIntervalMs,
+            Map<String, String> raftProperties) {
+        this(
+                directory,
+                clusterId,
+                self,
+                voters,
+                rpcTimeoutMinMs,
+                rpcTimeoutMaxMs,
+                snapshotBytes,
+                snapshotIntervalMs,
+                raftProperties,
+                Voter.isFixed(self.key()));
+    }
 }

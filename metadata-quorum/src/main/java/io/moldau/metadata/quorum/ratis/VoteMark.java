@@ -38,10 +38,15 @@ final class VoteMark {
     }
 
     /// Durable on return.
+    ///
+    /// @throws IOException also if this voter has voted for another candidate in that term
     synchronized void write(Vote vote) throws IOException {
         Vote known = latest;
         if (known != null && (known.term() > vote.term() || known.equals(vote))) {
             return;
+        }
+        if (known != null && known.term() == vote.term() && !known.candidate().isEmpty()) {
+            throw new IOException("this voter has voted for " + known.candidate() + " in term " + vote.term());
         }
         byte[] candidate = vote.candidate().getBytes(StandardCharsets.UTF_8);
         file.overwrite(

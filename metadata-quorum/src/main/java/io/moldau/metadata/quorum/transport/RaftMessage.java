@@ -22,9 +22,11 @@ public enum RaftMessage {
     /// The leader asks a controller to get ready to become a voter.
     PREPARE_TO_JOIN(8),
     /// A controller describes itself and asks another to do the same. Older releases respond with INVALID_REQUEST.
-    STATUS(9);
+    STATUS(9),
+    /// The leader notifies a controller that it was removed from the voters.
+    REMOVED(10, MoldauVersion.LEVEL_2);
 
-    private static final RaftMessage[] BY_CODE = new RaftMessage[10];
+    private static final RaftMessage[] BY_CODE = new RaftMessage[values().length + 1];
 
     static {
         for (RaftMessage message : values()) {

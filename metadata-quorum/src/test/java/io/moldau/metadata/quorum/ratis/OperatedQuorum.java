@@ -1,6 +1,9 @@
 package io.moldau.metadata.quorum.ratis;
 
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
@@ -42,21 +45,28 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.FileUtils;
 
-/// Three fixed voters on real Ratis and real directories in this JVM, and what an operator can do to them. For the
+/// Three voters, at first fixed ones, on real Ratis and real directories in this JVM, and what an operator can do to
+/// them. For the
 /// thread of a test.
 final class OperatedQuorum implements AutoCloseable {
 
     static final List<Integer> IDS = List.of(1, 2, 3);
+
+    /// Those of the fixed voters, and two for controllers that join once the quorum is dynamic.
+    static final List<Integer> MACHINES = List.of(1, 2, 3, 4, 5);
+
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /// Several elections, and several repeats of entries.
@@ -75,10 +85,12 @@ final class OperatedQuorum implements AutoCloseable {
         final int id;
         final RatisQuorum quorum;
         final Hazards hazards;
+        private final QuorumDirectory directory;
         private volatile int readyIn = -1;
         private int activatedIn = -1;
 
-        private Member(int id, RatisQuorum quorum, Hazards hazards) {
+        private Member(int id, QuorumDirectory directory, RatisQuorum quorum, Hazards hazards) {
+            this.directory = directory;
             this.id = id;
             this.quorum = quorum;
             this.hazards = hazards;
@@ -103,6 +115,10 @@ final class OperatedQuorum implements AutoCloseable {
         /// As `/ready` says.
         boolean isReady() {
             return quorum.hasJoined() && !hazards.blocksReadiness();
+        }
+
+        String key() {
+            return new Voter(id, directory.voterDirectoryId(), "", 0).key();
         }
 
         boolean reports(Hazard kind) {
@@ -131,6 +147,8 @@ final class OperatedQuorum implements AutoCloseable {
     private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final Map<Integer, Uuid> directoryIds = new HashMap<>();
+    private MoldauVersion level = MoldauVersion.LATEST;
 
     OperatedQuorum(Path root) {
         this(root, Map.of());
@@ -140,7 +158,12 @@ final class OperatedQuorum implements AutoCloseable {
     OperatedQuorum(Path root, Map<String, String> settings) {
         this.root = root;
         raftSettings.putAll(settings);
-        IDS.forEach(id -> ports.put(InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
+        MACHINES.forEach(id -> ports.put(InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
+    }
+
+    OperatedQuorum foundAt(MoldauVersion first) {
+        level = first;
+        return this;
     }
 
     /// Starts all, and returns when each has the first metadata.
@@ -178,9 +201,21 @@ final class OperatedQuorum implements AutoCloseable {
         return launch(id, SPARE, voters, itsFaults);
     }
 
+    /// Starts it with the first three controllers as bootstrap servers. It follows only as a voter.
+    void startDynamic(int id) throws IOException {
+        members.put(id, launch(id, id, List.of(), faults));
+    }
+
+    /// @param voters empty for a dynamic quorum
     private Member launch(int id, int machine, List<Voter> voters, FaultHandler itsFaults) throws IOException {
         Voter self = voterOn(id, machine);
         QuorumDirectory opened = QuorumDirectory.open(directory(machine), id, CLUSTER, random);
+        directoryIds.put(machine, opened.directoryId());
+        boolean fixed = !voters.isEmpty();
+        List<PeerAddress> bootstrap = IDS.stream()
+                .filter(other -> !fixed && other != id)
+                .map(other -> new PeerAddress(voter(other).host(), voter(other).port()))
+                .toList();
         var hazards = new Hazards();
         RaftTransport transport = transport(machine);
         Admission admission = Admission.start(
@@ -189,8 +224,8 @@ final class OperatedQuorum implements AutoCloseable {
                         directory(machine),
                         new PeerAddress(self.host(), self.port()),
                         voters,
-                        List.of(),
-                        true,
+                        bootstrap,
+                        fixed,
                         0,
                         ""),
                 transport,
@@ -203,15 +238,17 @@ final class OperatedQuorum implements AutoCloseable {
                 voters.stream()
                         .filter(voter -> voter.nodeId() == id)
                         .findFirst()
-                        .orElseThrow(),
+                        .orElse(new Voter(id, opened.voterDirectoryId(), self.host(), self.port())),
                 voters,
                 ELECTION_TIMEOUT_MS,
                 2 * ELECTION_TIMEOUT_MS,
                 20 << 20,
                 3_600_000,
-                raftSettings);
+                raftSettings,
+                fixed);
         var member = new Member(
                 id,
+                opened,
                 new RatisQuorum(config, opened, transport, TIME, QuorumMetrics.NONE, itsFaults, admission, hazards),
                 hazards);
         network.attach(machine, member.quorum.requests());
@@ -235,6 +272,51 @@ final class OperatedQuorum implements AutoCloseable {
 
     List<Member> running() {
         return List.copyOf(members.values());
+    }
+
+    boolean runs(int id) {
+        return members.containsKey(id);
+    }
+
+    // ---- Changing the voters.
+
+    /// As the leader has them.
+    List<Voter> voters() throws InterruptedException {
+        return awaitLeader().quorum.state().voters();
+    }
+
+    Voter asNewVoter(int id) {
+        return new Voter(
+                id,
+                directoryIds.getOrDefault(id, Uuid.ZERO),
+                voter(id).host(),
+                voter(id).port());
+    }
+
+    void add(int id) throws InterruptedException {
+        change(leader -> leader.addVoter(asNewVoter(id), PATIENCE.toMillis()));
+    }
+
+    void remove(int id) throws InterruptedException {
+        Voter voter =
+                voters().stream().filter(it -> it.nodeId() == id).findFirst().orElseThrow();
+        change(leader -> leader.removeVoter(id, voter.directoryId(), PATIENCE.toMillis()));
+    }
+
+    /// Until it is done or refused for good.
+    private void change(Function<RatisQuorum, CompletableFuture<Void>> change) throws InterruptedException {
+        Await.whileTrue(() -> {
+            try {
+                change.apply(awaitLeader().quorum).join();
+                return false;
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof ApiException api
+                        && (api.error() == Errors.NOT_CONTROLLER || api.error() == Errors.REQUEST_TIMED_OUT)) {
+                    return true;
+                }
+                throw e;
+            }
+        });
     }
 
     // ---- Addresses.
@@ -282,6 +364,10 @@ final class OperatedQuorum implements AutoCloseable {
 
     Path directory(int id) {
         return root.resolve("n" + id);
+    }
+
+    QuorumDirectory open(int id) throws IOException {
+        return QuorumDirectory.open(directory(id), id, CLUSTER, random);
     }
 
     void wipe(Collection<Integer> ids) throws IOException {
@@ -352,7 +438,7 @@ final class OperatedQuorum implements AutoCloseable {
                 .setCreatedMs(TIME.milliseconds());
         MetadataImage image = leader.quorum.applied().image();
         if (image.isEmpty()) {
-            batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, random));
+            batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, level.level(), random));
         }
         if (leader.activatedIn != batch.getEpoch()) {
             leader.activatedIn = batch.getEpoch();
@@ -395,6 +481,6 @@ final class OperatedQuorum implements AutoCloseable {
 
     @Override
     public void close() {
-        stop(IDS);
+        stop(MACHINES);
     }
 }

@@ -197,6 +197,15 @@ final class AdminCluster implements Cluster {
     }
 
     @Override
+    public void unregisterController(int nodeId) {
+        if (quorum().addresses().containsKey(nodeId)) {
+            calls.get(
+                    "the unregistration of controller " + nodeId,
+                    admin.unregisterController(nodeId).all());
+        }
+    }
+
+    @Override
     public Versions versions() {
         return new AdminVersions(admin, calls, this);
     }

@@ -53,6 +53,9 @@ public interface Cluster extends AutoCloseable {
 
     void removeVoter(int nodeId, Uuid directoryId);
 
+    /// Does nothing if it is not registered.
+    void unregisterController(int nodeId);
+
     // ---- Upgrades.
 
     Versions versions();

@@ -80,16 +80,14 @@ final class QuorumAddCommand extends VoterCommand {
 
     private static void refuseVoter(Member voter, Optional<Member> observer) {
         int id = voter.id();
-        boolean dynamic = !voter.directoryId().equals(Uuid.ZERO);
-        Member successor = observer.filter(member -> dynamic
-                        && voter.role() != Role.LEADER
+        Member successor = observer.filter(member -> voter.role() != Role.LEADER
                         && !member.directoryId().equals(voter.directoryId())
                         && silenceMs(member) < silenceMs(voter))
                 .orElseThrow(() -> new ToolException("Node " + id + " is a voter already.", "There is nothing to do."));
         throw new ToolException(
                 "Node " + id + " is a voter with directory " + voter.directoryId() + ", but runs with directory "
                         + successor.directoryId() + ": its disk was replaced.",
-                "Run 'moldau quorum remove " + id + "', then 'moldau quorum add " + id + "'.");
+                "Run 'moldau quorum replace " + id + "'.");
     }
 
     private static long silenceMs(Member member) {

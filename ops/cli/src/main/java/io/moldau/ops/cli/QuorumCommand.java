@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             "  moldau quorum status",
             "  moldau quorum status --bootstrap-controller controller1:9093 --json",
             "  moldau quorum add 4",
-            "  moldau quorum remove 1"
+            "  moldau quorum remove 1",
+            "  moldau quorum replace 3"
         })
 final class QuorumCommand {}

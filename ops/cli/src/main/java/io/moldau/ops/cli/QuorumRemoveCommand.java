@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
             "Removes a controller from the voters. It remains an observer until it is stopped, and"
                     + " can be added again.",
             "",
-            "A stopped controller is removed in the same way. A leader transfers its leadership" + " first."
+            "A stopped controller is removed in the same way, and unregistered. A leader transfers its leadership first."
+                    + " Refused if no majority of the remaining voters responds."
         },
         footer = {
             "",
@@ -30,7 +31,17 @@ final class QuorumRemoveCommand extends VoterCommand {
 
     @Override
     String change(Cluster cluster, QuorumReport before, int voter, @Nullable Uuid directory) {
+        // A registration that stayed would block the next upgrade. One that runs unregisters when it stops.
+        boolean gone = before.members().stream().noneMatch(member -> member.id() == voter && Replacement.runs(member));
+        boolean registered = gone && cluster.quorum().addresses().containsKey(voter);
+        if (registered && before.voters().stream().noneMatch(member -> member.id() == voter)) {
+            cluster.unregisterController(voter);
+            return "Controller " + voter + " was not a voter, and is unregistered now";
+        }
         cluster.removeVoter(voter, find(before, voter, directory).directoryId());
+        if (registered) {
+            cluster.unregisterController(voter);
+        }
         return "Node " + voter + " is no longer a voter";
     }
 

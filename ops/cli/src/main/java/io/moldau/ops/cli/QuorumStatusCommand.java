@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.ops.report.QuorumReport;
+import io.moldau.ops.report.QuorumReport.Quorum;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,10 +41,13 @@ final class QuorumStatusCommand implements Callable<Integer> {
     }
 
     static QuorumReport report(Cluster cluster, ToolContext context) {
-        return QuorumReport.of(
-                cluster.id(),
-                cluster.quorum(),
-                cluster.controllers(),
-                context.time().milliseconds());
+        Quorum quorum = cluster.quorum();
+        // All times are by the leader's clock, which it reports as its own last fetch.
+        long nowMs = quorum.voters().stream()
+                .filter(voter -> voter.id() == quorum.leaderId())
+                .flatMapToLong(leader -> leader.lastFetchMs().stream())
+                .findFirst()
+                .orElseGet(context.time()::milliseconds);
+        return QuorumReport.of(cluster.id(), quorum, cluster.controllers(), nowMs);
     }
 }

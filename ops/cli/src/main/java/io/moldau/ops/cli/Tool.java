@@ -70,6 +70,7 @@ public final class Tool {
                 .addSubcommand(new QuorumStatusCommand(context))
                 .addSubcommand(new QuorumAddCommand(context))
                 .addSubcommand(new QuorumRemoveCommand(context))
+                .addSubcommand(new QuorumReplaceCommand(context))
                 .addSubcommand(new QuorumOrderCommand.Found(context))
                 .addSubcommand(new QuorumOrderCommand.Resume(context));
         var topics = new CommandLine(new TopicsCommand())

@@ -103,6 +103,11 @@ public class FakeCluster implements Cluster {
     }
 
     @Override
+    public void unregisterController(int nodeId) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public List<Broker> brokers() {
         return brokers;
     }

@@ -121,7 +121,7 @@ class DynamicVotersIT {
         drill.awaitVoters(3);
         assertThat(directoryOfVoter(id)).isNotEqualTo(lost);
         assertThat(tooEarly.status()).isEqualTo(1);
-        assertThat(tooEarly.output()).contains("its disk was replaced", "moldau quorum remove " + id);
+        assertThat(tooEarly.output()).contains("its disk was replaced", "moldau quorum replace " + id);
     }
 
     private Ran quorum(String command, int id) throws Exception {

@@ -17,6 +17,8 @@ public enum FileFormat {
     /// The witness is never parsed and belongs to its mark.
     RUN_MARK("moldau-run|moldau-run-witness", 1, 1),
     METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
+    /// Written from level 2 on.
+    CONTROLLERS("moldau-controllers", 1, 1),
     LOG_MOVES("moldau-moves", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.

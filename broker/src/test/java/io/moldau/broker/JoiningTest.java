@@ -1,0 +1,176 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.metadata.image.ControllerRegistration;
+import io.moldau.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes that join a cluster by naming one of its controllers, and leave it again.
+@Timeout(240)
+class JoiningTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path data;
+
+    /// Of node N: 2N for clients, 2N + 1 for controllers.
+    private final List<Integer> ports = TestCluster.freePorts(12);
+
+    private String client(int id) {
+        return "127.0.0.1:" + ports.get(2 * id);
+    }
+
+    private String controller(int id) {
+        return "127.0.0.1:" + ports.get(2 * id + 1);
+    }
+
+    private TestCluster first() {
+        return new TestCluster(data).add(1, "listeners", "PLAINTEXT://" + client(1) + ",CONTROLLER://" + controller(1));
+    }
+
+    private TestCluster join(TestCluster cluster, int id, String role, String address) {
+        return cluster.add(
+                id,
+                "process.roles",
+                role,
+                "listeners",
+                role.equals("broker") ? "PLAINTEXT://" + client(id) : "CONTROLLER://" + controller(id),
+                "controller.quorum.bootstrap.servers",
+                address,
+                "controller.quorum.auto.join.enable",
+                "true",
+                "moldau.join.only",
+                "true");
+    }
+
+    private static List<ReplicaState> voters(Admin admin) throws Exception {
+        return admin.describeMetadataQuorum().quorumInfo().get().voters();
+    }
+
+    private static void awaitVoters(Admin admin, Integer... ids) throws Exception {
+        Await.whileTrue(() -> !voters(admin).stream()
+                .map(ReplicaState::replicaId)
+                .collect(Collectors.toSet())
+                .equals(Set.of(ids)));
+    }
+
+    private static void awaitRegistered(Node node, Integer... ids) throws Exception {
+        Await.whileTrue(() -> !node.metadata().image().cluster().controllers().stream()
+                .map(ControllerRegistration::id)
+                .collect(Collectors.toSet())
+                .equals(Set.of(ids)));
+    }
+
+    @Test
+    void nodesOutliveTheOnlyControllerThatTheirSettingsName() throws Exception {
+        try (TestCluster cluster = first().start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", client(4)))) {
+            join(cluster, 2, "controller", controller(1));
+            join(cluster, 3, "controller", controller(1));
+            join(cluster, 4, "broker", controller(1)).start();
+            awaitVoters(admin, 1, 2, 3);
+
+            // The founder names nobody, and still follows once it is removed.
+            remove(admin, 1);
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+            Await.whileTrue(() -> cluster.node(1).metadata().image().topics().topic("orders") == null);
+            remove(admin, 3);
+            cluster.stop(1);
+            awaitRegistered(cluster.node(2), 2, 3);
+            // It joins by itself, but not after a removal.
+            awaitVoters(admin, 2);
+
+            cluster.stop(3);
+            cluster.stop(4);
+            cluster.begin(3);
+            cluster.begin(4).awaitReady(PATIENCE);
+            awaitVoters(admin, 2, 3);
+        }
+    }
+
+    private static void remove(Admin admin, int id) throws Exception {
+        Uuid directory = voters(admin).stream()
+                .filter(voter -> voter.replicaId() == id)
+                .findFirst()
+                .orElseThrow()
+                .replicaDirectoryId();
+        // The addition before it may still be ending.
+        Await.whileTrue(() -> admin.removeRaftVoter(id, directory)
+                .all()
+                .toCompletionStage()
+                .handle((_, failure) -> failure instanceof org.apache.kafka.common.errors.TimeoutException)
+                .toCompletableFuture()
+                .join());
+        assertThat(voters(admin)).extracting(ReplicaState::replicaId).doesNotContain(id);
+    }
+
+    @Test
+    void aWrongAddressOrATakenIdIsRefusedBeforeAnythingIsWritten() throws Exception {
+        try (TestCluster cluster = first().start();
+                TestCluster others = new TestCluster(data.resolve("others"))) {
+            assertThatThrownBy(
+                            () -> join(others, 2, "controller", controller(2)).begin(2))
+                    .hasMessageContaining("its own controller listener");
+            assertThatThrownBy(() -> join(others, 2, "broker", client(1)).begin(2))
+                    .hasMessageContaining(client(1) + " is a broker's listener");
+            assertThatThrownBy(() -> join(others, 2, "controller", controller(1))
+                            .set(2, "node.id", "1")
+                            .begin(2))
+                    .hasMessageContaining("A running node of this cluster has id 1")
+                    .hasMessageContaining("--id 2");
+
+            assertThat(Files.exists(data.resolve("others/node-2/meta.properties")))
+                    .isFalse();
+            assertThat(cluster.node(1)
+                            .metadata()
+                            .image()
+                            .cluster()
+                            .controller(1)
+                            .listeners()
+                            .getFirst()
+                            .port())
+                    .isEqualTo(ports.get(3));
+        }
+    }
+
+    /// As the pods of a StatefulSet do, with one permanent voter in place of three.
+    @Test
+    void surplusVotersLeaveWhenTheyStopAndReturnWithTheirOldDisks() throws Exception {
+        TestCluster nodes = first().set(1, "controller.quorum.auto.join.enable", "true");
+        for (int id = 2; id <= 3; id++) {
+            join(nodes, id, "controller", controller(1)).set(id, "moldau.quorum.min.voters", "1");
+        }
+        try (TestCluster cluster = nodes.start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", client(1)))) {
+            awaitVoters(admin, 1, 2, 3);
+
+            var other = CompletableFuture.runAsync(() -> cluster.stop(2), Thread.ofPlatform()::start);
+            cluster.stop(3);
+            other.join();
+            awaitVoters(admin, 1);
+            awaitRegistered(cluster.node(1), 1);
+
+            cluster.start();
+            awaitVoters(admin, 1, 2, 3);
+        }
+    }
+}
