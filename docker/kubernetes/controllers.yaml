@@ -1,6 +1,7 @@
 # The metadata quorum. The first pod begins it; each further one follows it and becomes a voter by itself, so a larger quorum is
 #   kubectl scale statefulset moldau-controller --replicas=5
-# Before a smaller one, take the last pods out of the quorum: moldau quorum remove 104, then 103.
+# Pods beyond the first three leave the quorum when they stop, so the same command makes it smaller. For fewer than three,
+# run 'moldau quorum remove 102', then 101, first.
 apiVersion: v1
 kind: Service
 metadata:
@@ -87,6 +88,7 @@ spec:
               value: >-
                 moldau-controller-0.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-1.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093,moldau-controller-2.moldau-controller.$(POD_NAMESPACE).svc.cluster.local:9093
             - {name: MOLDAU_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE, value: "true"}
+            - {name: MOLDAU_QUORUM_MIN_VOTERS, value: "3"}
             # Metrics and health are for everybody in the cluster. With this secret there are the console and /api as well, by
             # kubectl port-forward for example.
             - {name: MOLDAU_ADMIN_LISTENER, value: "http://:9644"}

@@ -11,7 +11,7 @@ clusterDomain: cluster.local
 config: {}
 
 controller:
-  # Further controllers become voters by themselves. Before you lower this, run `moldau quorum remove` for the last pods.
+  # The quorum follows this number in both directions. Before you go below 3, run `moldau quorum remove` for the last pods.
   replicas: 3
   config: {}
   env: []

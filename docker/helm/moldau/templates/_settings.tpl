@@ -76,6 +76,10 @@
 {{- $_ := set $all $key $value -}}
 {{- end -}}
 {{- end -}}
+{{- /* Pods beyond the first three leave the quorum when they stop, which needs the automatic return. */ -}}
+{{- if and (not $broker) (eq (toString (get $all "controller.quorum.auto.join.enable")) "true") (not (hasKey $all "moldau.quorum.min.voters")) -}}
+{{- $_ := set $all "moldau.quorum.min.voters" 3 -}}
+{{- end -}}
 {{- /* Without this user the nodes could not replicate or register. */ -}}
 {{- if and $values.sasl.secret (hasKey $all "super.users") -}}
 {{- $_ := set $all "super.users" (prepend (splitList ";" (toString (get $all "super.users"))) "User:node" | compact | uniq | join ";") -}}

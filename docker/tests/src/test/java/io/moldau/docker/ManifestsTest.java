@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.NodeConfig.HostPort;
 import io.moldau.broker.config.NodeConfig.Role;
@@ -116,6 +117,9 @@ class ManifestsTest {
         // A bare number of replicas must be enough to grow.
         assertThat(environment("moldau-controller", 0))
                 .containsEntry("MOLDAU_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE", "true");
+        // And to shrink, down to the controllers that everybody names.
+        assertThat(config("moldau-controller", 0).get(MoldauKeys.QUORUM_MIN_VOTERS))
+                .isEqualTo(known.size());
     }
 
     private int controllerPort() {

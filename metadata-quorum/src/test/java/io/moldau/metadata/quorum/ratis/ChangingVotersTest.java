@@ -33,7 +33,7 @@ class ChangingVotersTest {
 
     @BeforeEach
     void create() {
-        quorum = new OperatedQuorum(root);
+        quorum = new OperatedQuorum(root).foundAt(MoldauVersion.LEVEL_2);
     }
 
     @AfterEach

@@ -24,6 +24,7 @@ import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
@@ -51,6 +52,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -148,7 +150,7 @@ final class OperatedQuorum implements AutoCloseable {
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<Integer, Uuid> directoryIds = new HashMap<>();
-    private MoldauVersion level = MoldauVersion.LATEST;
+    private MoldauVersion level = MoldauVersion.LEVEL_0;
 
     OperatedQuorum(Path root) {
         this(root, Map.of());
@@ -305,6 +307,7 @@ final class OperatedQuorum implements AutoCloseable {
 
     /// Until it is done or refused for good.
     private void change(Function<RatisQuorum, CompletableFuture<Void>> change) throws InterruptedException {
+        var refusal = new AtomicReference<RuntimeException>();
         Await.whileTrue(() -> {
             try {
                 change.apply(awaitLeader().quorum).join();
@@ -314,9 +317,13 @@ final class OperatedQuorum implements AutoCloseable {
                         && (api.error() == Errors.NOT_CONTROLLER || api.error() == Errors.REQUEST_TIMED_OUT)) {
                     return true;
                 }
-                throw e;
+                refusal.set(e);
+                return false;
             }
         });
+        if (refusal.get() != null) {
+            throw refusal.get();
+        }
     }
 
     // ---- Addresses.
@@ -438,7 +445,13 @@ final class OperatedQuorum implements AutoCloseable {
                 .setCreatedMs(TIME.milliseconds());
         MetadataImage image = leader.quorum.applied().image();
         if (image.isEmpty()) {
-            batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, level.level(), random));
+            batch.addAllRecords(Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, random));
+            if (level != MoldauVersion.LEVEL_0) {
+                batch.addRecords(MetadataRecords.of(FeatureLevelRecord.newBuilder()
+                        .setName(MoldauVersion.FEATURE)
+                        .setLevel(level.level())
+                        .build()));
+            }
         }
         if (leader.activatedIn != batch.getEpoch()) {
             leader.activatedIn = batch.getEpoch();

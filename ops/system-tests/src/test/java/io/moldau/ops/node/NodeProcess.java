@@ -69,6 +69,13 @@ public final class NodeProcess implements AutoCloseable {
         return startAndAwait(file.resolveSibling("data"), "", List.of("--config", file.toString()), Map.of());
     }
 
+    /// Starts a node with these options of `moldau start` and a data directory, and waits until it serves.
+    public static NodeProcess startWithOptions(Path data, List<String> options) {
+        var words = new ArrayList<>(List.of("--data", data.toString()));
+        words.addAll(options);
+        return startAndAwait(data, "", words, Map.of());
+    }
+
     private static NodeProcess startAndAwait(
             Path data, String bootstrap, List<String> words, Map<String, String> environment) {
         try {
