@@ -246,7 +246,7 @@ final class ControllerRole implements AutoCloseable {
         admission.listening();
         var surplus = new SurplusVoters(
                 config.get(MoldauKeys.QUORUM_MIN_VOTERS), config.get(MoldauKeys.QUORUM_SURPLUS_VOTER_TIMEOUT_MS));
-        quorum.thenAccept(node -> {
+        var _ = quorum.thenAccept(node -> {
             node.register(listeners, BrokerSettings.FEATURES, controllers.active(), timer);
             node.dismiss(surplus, controllers.active(), timer);
         });

@@ -140,15 +140,11 @@ class JoiningTest {
 
             assertThat(Files.exists(data.resolve("others/node-2/meta.properties")))
                     .isFalse();
-            assertThat(cluster.node(1)
-                            .metadata()
-                            .image()
-                            .cluster()
-                            .controller(1)
-                            .listeners()
-                            .getFirst()
-                            .port())
-                    .isEqualTo(ports.get(3));
+            awaitRegistered(cluster.node(1), 1);
+            assertThat(cluster.node(1).metadata().image().cluster().controllers())
+                    .flatExtracting(ControllerRegistration::listeners)
+                    .singleElement()
+                    .satisfies(listener -> assertThat(listener.port()).isEqualTo(ports.get(3)));
         }
     }
 

@@ -47,19 +47,21 @@ final class RemoteController implements NodeToController, AutoCloseable {
     private volatile Connections active;
 
     /// Those for what only the active controller answers.
-    private record Connections(PeerClient heartbeats, PeerClient partitions, PeerClient forwarding) {
+    private record Connections(PeerClient heartbeats, PeerClient partitions, PeerClient forwarding, PeerClient voters) {
 
         static Connections to(ControllerAddress address, PeerClients peers) {
             return new Connections(
                     peers.connect(address.host(), address.port(), "heartbeats"),
                     peers.connect(address.host(), address.port(), "partitions"),
-                    peers.connect(address.host(), address.port(), "forwarding"));
+                    peers.connect(address.host(), address.port(), "forwarding"),
+                    peers.connect(address.host(), address.port(), "voters"));
         }
 
         void close() {
             heartbeats.close();
             partitions.close();
             forwarding.close();
+            voters.close();
         }
     }
 
@@ -156,7 +158,14 @@ final class RemoteController implements NodeToController, AutoCloseable {
         if (clientId != null) {
             forwarded.setClientId(clientId);
         }
-        return send(active.forwarding(), NodeApi.FORWARD.key(), forwarded.build(), leftMs, ForwardResponse::parseFrom)
+        // A new voter takes seconds to catch up, and every other change of the metadata would wait behind it.
+        boolean slow = api == ApiKey.ADD_RAFT_VOTER || api == ApiKey.REMOVE_RAFT_VOTER;
+        return send(
+                        slow ? active.voters() : active.forwarding(),
+                        NodeApi.FORWARD.key(),
+                        forwarded.build(),
+                        leftMs,
+                        ForwardResponse::parseFrom)
                 .thenApply(answer -> response(api, version, answer));
     }
 
