@@ -435,7 +435,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} disagrees with another controller about the voters"
-          description: "Give all controllers the controller.quorum.voters that the cluster was founded with. Keep their directories. `/ready` has the details."
+          description: "Give all controllers the controller.quorum.voters that the cluster was founded with, or remove it if the quorum has become dynamic. Keep their directories. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldauvotersmismatch"
       - alert: MoldauMetadataDiskStalled
         expr: "moldau_hazards{kind=\"metadata_disk_stalled\"} > 0"

@@ -1039,7 +1039,7 @@ tests:
               instance: "a:9644"
             exp_annotations:
               summary: "a:9644 disagrees with another controller about the voters"
-              description: "Give all controllers the controller.quorum.voters that the cluster was founded with. Keep their directories. `/ready` has the details."
+              description: "Give all controllers the controller.quorum.voters that the cluster was founded with, or remove it if the quorum has become dynamic. Keep their directories. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauvotersmismatch"
   - interval: 30s
     name: MoldauMetadataDiskStalled

@@ -27,7 +27,13 @@ class ManualIT {
         Programs.require("kcat", "-V");
         Files.createSymbolicLink(directory.resolve("ops"), Checkout.ROOT.resolve("ops"));
 
-        assertThat(run(Checkout.ROOT.resolve("README.md"), "")).contains("hello\n");
+        String output = run(Checkout.ROOT.resolve("README.md"), """
+                three_voters() { [[ $(moldau quorum status | grep -cE '^ *[0-9]+ +(leader|voter) ') == 3 ]]; }
+                await three_voters
+                kcat -b localhost:9092 -L -t greetings
+                """);
+
+        assertThat(output).contains("hello\n").containsPattern("isrs: \\d,\\d,\\d");
     }
 
     @Test

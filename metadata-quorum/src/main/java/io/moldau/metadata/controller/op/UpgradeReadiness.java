@@ -72,15 +72,13 @@ public record UpgradeReadiness(
     private Optional<UpgradeBlocker> controller(int id, @Nullable ControllerRegistration registration, int level) {
         Integer highest = controllerLevels.get(id);
         if (highest == null) {
-            String removal = voters.contains(id)
-                    ? "replace it, or with dynamic voters run 'moldau quorum remove " + id + "' and then"
-                    : "run";
+            String removal = voters.contains(id) ? "replace it, or with dynamic voters run" : "run";
             return blocker(
                     true,
                     id,
                     "does not respond, so its release is unknown",
-                    "Start it with the new release. If it is gone for good, " + removal
-                            + " 'kafka-cluster.sh unregister-controller --id " + id + "'.");
+                    "Start it with the new release. If it is gone for good, " + removal + " 'moldau quorum remove " + id
+                            + "'.");
         }
         if (highest < level) {
             return blocker(true, id, "runs a release whose highest level is " + highest, UPGRADE);

@@ -118,7 +118,7 @@ class UpgradeReadinessTest {
                         line -> assertThat(line)
                                 .contains("Controller 101 runs a release whose highest level is 0", "Restart it"),
                         line -> assertThat(line)
-                                .contains("Controller 102 does not respond", "unregister-controller --id 102"),
+                                .contains("Controller 102 does not respond", "moldau quorum remove 102"),
                         line -> assertThat(line)
                                 .contains("Controller 103 does not respond", "moldau quorum remove 103"),
                         line -> assertThat(line).contains("Controller 104 has not registered", "Try again"),

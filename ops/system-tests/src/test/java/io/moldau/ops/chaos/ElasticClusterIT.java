@@ -60,12 +60,12 @@ class ElasticClusterIT {
         try (var work = new Work(client(1))) {
             together(id -> start(id, join), 2, 3);
             work.awaitVoters("1 to 3 nodes", 1, 2, 3);
-            work.run("topics alter --all --replication-factor 3");
+            work.run("topics alter --all --replication-factor 3 --wait");
             assertThat(work.replicas())
                     .allSatisfy(replicas -> assertThat(replicas).hasSize(3));
 
             start(4, join + " --roles broker");
-            work.run("topics move " + TOPIC + "-0 --replicas 4,1,2");
+            work.run("topics move " + TOPIC + " 0 --replicas 4,1,2");
             together(id -> start(id, join + " --roles controller"), 5, 6);
             work.awaitVoters("3 to 5 controllers", 1, 2, 3, 5, 6);
 
