@@ -119,6 +119,15 @@ groups:
           summary: "Voter {{ $labels.voter }} lags more than 1,000 entries behind the metadata log"
           description: "It responds but does not keep up, so it may not help in a failover. Check its disk and network."
           runbook_url: "ops/docs/operations.md#moldauquorumvoterbehind"
+      - alert: MoldauQuorumEvenVoters
+        expr: "(moldau_quorum_voters > 0) and (moldau_quorum_voters % 2 == 0) and on (instance) (kafka_server_raftmetrics_current_state{current_state=\"leader\"} == 1)"
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The metadata quorum has {{ $value }} voters"
+          description: "An even number tolerates no more failures than one voter less, and two tolerate none. A controller has not joined, or a replacement is unfinished."
+          runbook_url: "ops/docs/operations.md#moldauquorumevenvoters"
       - alert: MoldauManyElections
         expr: "increase(moldau_quorum_leader_changes_total[15m]) > 5"
         labels:

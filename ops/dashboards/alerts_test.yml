@@ -271,6 +271,29 @@ tests:
               description: "It responds but does not keep up, so it may not help in a failover. Check its disk and network."
               runbook_url: "ops/docs/operations.md#moldauquorumvoterbehind"
   - interval: 30s
+    name: MoldauQuorumEvenVoters
+    input_series:
+      - series: "moldau_quorum_voters{instance=\"a:9644\"}"
+        values: "3x40 2x60"
+      - series: "moldau_quorum_voters{instance=\"b:9644\"}"
+        values: "3x40 2x60"
+      - series: "kafka_server_raftmetrics_current_state{instance=\"a:9644\",current_state=\"leader\"}"
+        values: "1x101"
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: MoldauQuorumEvenVoters
+        exp_alerts: []
+      - eval_time: 40m
+        alertname: MoldauQuorumEvenVoters
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "The metadata quorum has 2 voters"
+              description: "An even number tolerates no more failures than one voter less, and two tolerate none. A controller has not joined, or a replacement is unfinished."
+              runbook_url: "ops/docs/operations.md#moldauquorumevenvoters"
+  - interval: 30s
     name: MoldauManyElections
     input_series:
       - series: "moldau_quorum_leader_changes_total{instance=\"a:9644\"}"

@@ -81,10 +81,9 @@ class JoiningTest {
     @Test
     void nodesOutliveTheOnlyControllerThatTheirSettingsName() throws Exception {
         try (TestCluster cluster = first().start();
-                Admin admin = Admin.create(Map.of("bootstrap.servers", client(4)))) {
+                Admin admin = Admin.create(Map.of("bootstrap.servers", client(1) + "," + client(4)))) {
             join(cluster, 2, "controller", controller(1));
-            join(cluster, 3, "controller", controller(1));
-            join(cluster, 4, "broker", controller(1)).start();
+            join(cluster, 3, "controller", controller(1)).start();
             awaitVoters(admin, 1, 2, 3);
 
             // The founder names nobody, and still follows once it is removed.
@@ -93,6 +92,8 @@ class JoiningTest {
                     .all()
                     .get();
             Await.whileTrue(() -> cluster.node(1).metadata().image().topics().topic("orders") == null);
+            // As an observer it still leads new nodes to the voters.
+            join(cluster, 4, "broker", controller(1)).start();
             remove(admin, 3);
             cluster.stop(1);
             awaitRegistered(cluster.node(2), 2, 3);

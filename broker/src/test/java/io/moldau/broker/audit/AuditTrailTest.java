@@ -85,6 +85,17 @@ class AuditTrailTest {
     }
 
     @Test
+    void aChangeOfTheVotersNamesWhoAskedForIt() throws Exception {
+        var lines = new LinkedBlockingQueue<String>();
+        try (var trail = new AuditTrail(new SystemTime(), new RequestMetrics() {}, 0, KnownConfigValidator::isSecret)) {
+            trail.writeTo(lines::addAll);
+            trail.start().voterChanged(ADMIN, "4.disk", true);
+
+            assertThat(lines.take()).contains("User:admin", "addRaftVoter", "controller 4.disk");
+        }
+    }
+
+    @Test
     void noNameCanLookLikeAnotherLine() {
         assertThat(new AuditLine(0, "denied")
                         .with("name", "a\"}\n{\"what\":\"allowed\u2028")

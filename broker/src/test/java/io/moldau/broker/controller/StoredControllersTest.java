@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.MoldauVersion;
+import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +54,7 @@ class StoredControllersTest {
 
         assertThat(read("one:9093")).containsExactly("[fe80::2]:9093");
         assertThat(read("staging:9093")).isEmpty();
+        assertThat(FileFormat.of(ControllersFile.NAME)).contains(FileFormat.CONTROLLERS);
 
         writer().accept(List.of(ONE));
         assertThat(read("one:9093")).isEmpty();

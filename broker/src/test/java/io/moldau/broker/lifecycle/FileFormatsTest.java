@@ -134,7 +134,8 @@ class FileFormatsTest {
                 .isEmpty();
         assertThat(written.stream().flatMap(name -> FileFormat.of(name).stream()))
                 .as("formats that this test makes a node write")
-                .containsAll(EnumSet.allOf(FileFormat.class));
+                // A single node knows no other controllers: see StoredControllersTest.
+                .containsAll(EnumSet.complementOf(EnumSet.of(FileFormat.CONTROLLERS)));
     }
 
     @Test

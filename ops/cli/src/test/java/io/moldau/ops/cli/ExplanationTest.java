@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -323,6 +324,18 @@ class ExplanationTest {
         assertThat(Finding.text(Diagnosis.quorum(report)))
                 .contains("Controller 3 is a voter", "quorum remove 3")
                 .doesNotContain("Controller 1");
+        var withNewDisk = new ArrayList<>(report.members());
+        withNewDisk.add(new QuorumReport.Member(
+                3,
+                QuorumReport.Role.OBSERVER,
+                new Uuid(9, 9),
+                120,
+                0,
+                OptionalLong.of(0),
+                OptionalLong.of(0),
+                List.of()));
+        assertThat(Finding.text(Diagnosis.quorum(new QuorumReport("c", 2, 7, 119, withNewDisk))))
+                .contains("runs with a new disk", "quorum replace 3");
         assertThat(Finding.text(Diagnosis.quorum(
                         new QuorumReport("c", -1, 1, 1, report.members().subList(0, 2)))))
                 .contains("has no leader", "2 voters");

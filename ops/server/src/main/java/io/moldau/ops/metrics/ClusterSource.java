@@ -142,6 +142,7 @@ final class ClusterSource implements MetricSource {
         into.add(QuorumCatalog.QUORUM_EPOCH, state.epoch());
         into.add(QuorumCatalog.QUORUM_HIGH_WATERMARK, description.highWatermark());
         into.add(QuorumCatalog.QUORUM_VOTERS, state.voters().size());
+        into.add(QuorumCatalog.QUORUM_FIXED, quorum.hasFixedVoters() ? 1 : 0);
         boolean voter = state.voters().stream().anyMatch(it -> it.nodeId() == self);
         into.add(QuorumCatalog.QUORUM_ROLE, 1, state.leading() ? "leader" : voter ? "follower" : "observer");
         AppliedMetadata.Position applied = quorum.applied().position();

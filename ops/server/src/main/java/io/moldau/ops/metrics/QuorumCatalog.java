@@ -22,6 +22,9 @@ final class QuorumCatalog {
             "1 for what this controller is: `leader`, `follower` (a voter that does not lead) or `observer`.",
             "current_state");
     static final MetricDefinition QUORUM_VOTERS = gauge("moldau_quorum_voters", "Voters of the quorum.");
+    static final MetricDefinition QUORUM_FIXED = gauge(
+            "moldau_quorum_fixed",
+            "1 if this controller runs with `controller.quorum.voters`, so that the voters cannot change.");
     static final MetricDefinition QUORUM_APPLY_LAG =
             gauge("moldau_quorum_apply_lag", "Committed entries this controller has not applied yet.");
     static final MetricDefinition VOTER_LAG =
@@ -90,6 +93,7 @@ final class QuorumCatalog {
             QUORUM_LOG_END,
             QUORUM_ROLE,
             QUORUM_VOTERS,
+            QUORUM_FIXED,
             QUORUM_APPLY_LAG,
             VOTER_LAG,
             VOTER_SILENCE,

@@ -62,9 +62,7 @@ public final class Diagnosis {
         for (Member voter : voters) {
             boolean leads = voter.id() == quorum.leaderId();
             if (!leads && voter.sinceFetchMs().orElse(Long.MAX_VALUE) > SILENT_MS && quorum.leaderId() >= 0) {
-                findings.add(Finding.warning(
-                        "Controller " + voter.id() + " is a voter, but has not contacted the leader recently.",
-                        "Start it, or remove it from the voters: 'moldau quorum remove " + voter.id() + "'."));
+                findings.add(silent(voter.id(), quorum));
             }
         }
         if (voters.size() % 2 == 0 && !voters.isEmpty()) {
@@ -354,5 +352,18 @@ public final class Diagnosis {
                     "Synchronize the clocks (chrony, systemd-timesyncd): retention and timestamp lookups"
                             + " depend on them."));
         }
+    }
+
+    private static Finding silent(int voter, QuorumReport quorum) {
+        boolean newDisk = quorum.observers().stream()
+                .anyMatch(observer ->
+                        observer.id() == voter && observer.sinceFetchMs().orElse(Long.MAX_VALUE) <= SILENT_MS);
+        return newDisk
+                ? Finding.warning(
+                        "Controller " + voter + " runs with a new disk, but its old one still counts as the voter.",
+                        "Run 'moldau quorum replace " + voter + "'.")
+                : Finding.warning(
+                        "Controller " + voter + " is a voter, but has not contacted the leader recently.",
+                        "Start it, or remove it from the voters: 'moldau quorum remove " + voter + "'.");
     }
 }

@@ -78,8 +78,8 @@ class ElasticClusterIT {
             work.run("brokers drain 4");
             assertThat(work.replicas())
                     .allSatisfy(replicas -> assertThat(replicas).hasSize(3).doesNotContain(4));
-            node(4).stop();
             work.run("brokers remove 4");
+            Await.until("the removed broker to exit", SOON, () -> !node(4).isAlive(), node(4)::output);
             assertThat(work.admin.describeCluster().nodes().get()).hasSize(3);
 
             node(3).stop();

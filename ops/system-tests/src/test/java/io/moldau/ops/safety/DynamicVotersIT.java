@@ -104,7 +104,7 @@ class DynamicVotersIT {
     }
 
     @Test
-    void aVoterWithANewDiskIsRemovedAndAddedByItsId() throws Exception {
+    void aVoterWithANewDiskIsReplacedByItsId() throws Exception {
         int id = drill.awaitActiveController() == 9 ? 8 : 9;
         var lost = directoryOfVoter(id);
         drill.wipe(id);
@@ -115,8 +115,7 @@ class DynamicVotersIT {
                 () -> drill.cluster().view().quorum().observers().stream().anyMatch(it -> it.replicaId() == id));
 
         var tooEarly = quorum("add", id);
-        quorum("remove", id).succeeded();
-        quorum("add", id).succeeded();
+        quorum("replace", id).succeeded();
 
         drill.awaitVoters(3);
         assertThat(directoryOfVoter(id)).isNotEqualTo(lost);
