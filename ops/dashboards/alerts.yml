@@ -496,6 +496,24 @@ groups:
           summary: "{{ $labels.instance }} cannot connect to a running broker"
           description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
+      - alert: MoldauRecoveryUnfinished
+        expr: "moldau_hazards{kind=\"recovery_unfinished\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} belongs to a cluster whose quorum recovery is unfinished"
+          description: "Retention, compaction and the balancer are paused. Check the cluster, then run `moldau quorum recover --finish`."
+          runbook_url: "ops/docs/operations.md#moldaurecoveryunfinished"
+      - alert: MoldauControllerSuperseded
+        expr: "moldau_hazards{kind=\"controller_superseded\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is a voter of a quorum that a recovery has replaced"
+          description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
+          runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
       - alert: MoldauUnreadableSetting
         expr: "moldau_hazards{kind=\"unreadable_setting\"} > 0"
         for: 5m

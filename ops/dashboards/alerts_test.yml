@@ -1197,6 +1197,50 @@ tests:
               description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
   - interval: 30s
+    name: MoldauRecoveryUnfinished
+    input_series:
+      - series: "moldau_hazards{kind=\"recovery_unfinished\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"recovery_unfinished\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauRecoveryUnfinished
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauRecoveryUnfinished
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "recovery_unfinished"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 belongs to a cluster whose quorum recovery is unfinished"
+              description: "Retention, compaction and the balancer are paused. Check the cluster, then run `moldau quorum recover --finish`."
+              runbook_url: "ops/docs/operations.md#moldaurecoveryunfinished"
+  - interval: 30s
+    name: MoldauControllerSuperseded
+    input_series:
+      - series: "moldau_hazards{kind=\"controller_superseded\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"controller_superseded\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauControllerSuperseded
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauControllerSuperseded
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "controller_superseded"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 is a voter of a quorum that a recovery has replaced"
+              description: "Stop it, move its metadata directory aside, and add it as a new controller. `/ready` has the details."
+              runbook_url: "ops/docs/operations.md#moldaucontrollersuperseded"
+  - interval: 30s
     name: MoldauUnreadableSetting
     input_series:
       - series: "moldau_hazards{kind=\"unreadable_setting\",instance=\"a:9644\"}"

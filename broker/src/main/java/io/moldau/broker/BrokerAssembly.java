@@ -23,16 +23,24 @@ import io.moldau.broker.component.share.ShareDeliveryComponent;
 import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.telemetry.TelemetryComponent;
+import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
+import io.moldau.broker.lifecycle.DirectoryStamps;
+import io.moldau.broker.lifecycle.MetadataCopy;
+import io.moldau.broker.lifecycle.MetadataCopyFile;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.RegistrationGate;
+import io.moldau.broker.replica.NewReplicas;
 import io.moldau.broker.replica.RecoveryGate;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Endpoint;
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogRecovery;
+import io.moldau.metadata.image.publisher.MetadataPublisher;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -125,14 +133,31 @@ public final class BrokerAssembly {
     public void follow(Publishers publishers) {
         components.forEach(component -> component.addPublishers(publishers));
         LogRecovery recovery = storage.logDirs().recovery();
-        base.follow(directories, publishers, (loop, position) -> {
+        DirectoryStamps stamps = base.openStamps(directories);
+        List<MetadataPublisher> gated = new ArrayList<>();
+        if (node.config().get(MoldauKeys.METADATA_COPY_ENABLE)) {
+            MetadataCopy copy = node.closings().opened("metadata copy", metadataCopy(stamps));
+            node.tasks().every(MetadataCopyFile.RETRY_MS, "retry of the metadata copy", copy::retry);
+            gated.add(copy);
+        }
+        base.follow(directories, stamps, publishers, (loop, position) -> {
             node.closings().add("recovery of logs", recovery::stop);
             var recovered = new RecoveryGate(recovery, loop, publishers.of(Phase.REPLICAS, Phase.COORDINATORS));
             replicas.renewLogs(recovered);
-            return List.of(
-                    new RegistrationGate(node.nodeId(), storage.incarnation(), List.of(recovered, position)),
-                    registrar());
+            gated.addAll(List.of(recovered, position));
+            return List.of(new RegistrationGate(node.nodeId(), storage.incarnation(), gated), registrar());
         });
+    }
+
+    private MetadataCopy metadataCopy(DirectoryStamps stamps) {
+        var file = new MetadataCopyFile(
+                node.nodeId(),
+                node.platform().storage(),
+                List.copyOf(directories.ids().keySet()),
+                directory -> stamps.await(directory).isAtLeast(MoldauVersion.LEVEL_2),
+                node.time());
+        var created = new NewReplicas(node.nodeId(), storage.logDirs(), replicas::topicSettings);
+        return new MetadataCopy(file, created::urgency, node.background());
     }
 
     /// Starts the background work of all components, and registers with the controller.

@@ -126,7 +126,9 @@ final class ControllerRole implements AutoCloseable {
 
     private @Nullable QuorumState state() {
         MetadataQuorumNode node = node();
-        return node == null ? null : node.quorum().state();
+        return node == null || node.quorum().isSuperseded()
+                ? null
+                : node.quorum().state();
     }
 
     /// The cluster whose metadata this node keeps, null if it keeps none yet.

@@ -20,6 +20,7 @@ import io.moldau.broker.lifecycle.DirectoryStamps;
 import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.PositionWriter;
+import io.moldau.broker.lifecycle.RecoveryReport;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.settings.BrokerSettings;
@@ -96,6 +97,18 @@ public final class NodeAssembly {
 
     /// Begins to follow the metadata.
     void follow(NodeDirectories directories, Publishers publishers, RolePublishers role) {
+        follow(directories, openStamps(directories), publishers, role);
+    }
+
+    DirectoryStamps openStamps(NodeDirectories directories) {
+        var raising =
+                new DirectoryStamps(node.platform().storage(), directories.ids().keySet(), node.background());
+        stamps = raising;
+        return node.closings().opened("directory stamps", raising);
+    }
+
+    /// For a role that writes files which the stamps must allow.
+    void follow(NodeDirectories directories, DirectoryStamps raising, Publishers publishers, RolePublishers role) {
         // Opened before the loader, so that it is closed after it.
         PositionWriter position = node.closings()
                 .opened(
@@ -108,12 +121,11 @@ public final class NodeAssembly {
         EventLoop loop = node.tasks().eventLoop("metadata-loader");
 
         List<MetadataPublisher> all = new ArrayList<>();
+        all.add(position.recoveries());
         all.add(new AdoptionCheck(node.platform().storage(), KafkaTakeover.directories(node.config())));
         all.addAll(publishers.of(Phase.ACCESS));
-        var raising =
-                new DirectoryStamps(node.platform().storage(), directories.ids().keySet(), node.background());
-        stamps = raising;
-        all.add(node.closings().opened("directory stamps", raising));
+        all.add(raising);
+        all.add(new RecoveryReport(node.hazards()));
         all.add(new UnreadableSettings(node.hazards()));
         all.add(node.cache());
         all.addAll(publishers.of(Phase.VISIBLE));

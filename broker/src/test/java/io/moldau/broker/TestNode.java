@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazards;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +16,10 @@ public final class TestNode implements AutoCloseable {
     private final Node node;
     private final FaultHandler.Recording faults;
 
-    private TestNode(Node node, FaultHandler.Recording faults) {
+    private final Hazards hazards;
+
+    private TestNode(Node node, FaultHandler.Recording faults, Hazards hazards) {
+        this.hazards = hazards;
         this.node = node;
         this.faults = faults;
     }
@@ -32,15 +36,15 @@ public final class TestNode implements AutoCloseable {
             settings.put(keysAndValues[i], keysAndValues[i + 1]);
         }
         FaultHandler.Recording faults = new FaultHandler.Recording();
-        Node node = Node.start(
-                NodeConfig.fromProperties(settings), NodeServices.real().withFaults(faults));
+        NodeServices services = NodeServices.real().withFaults(faults);
+        Node node = Node.start(NodeConfig.fromProperties(settings), services);
         try {
             node.awaitReady(Duration.ofSeconds(30));
         } catch (RuntimeException | InterruptedException e) {
             node.close();
             throw e;
         }
-        return new TestNode(node, faults);
+        return new TestNode(node, faults, services.hazards());
     }
 
     public Node node() {
@@ -50,6 +54,10 @@ public final class TestNode implements AutoCloseable {
     /// What would have ended a real process by now.
     public List<FaultHandler.Recording.Fault> faults() {
         return faults.faults();
+    }
+
+    public Hazards hazards() {
+        return hazards;
     }
 
     /// What clients connect to.

@@ -26,6 +26,9 @@ final class MetadataChecker {
     private final Map<Integer, MetadataImage> seen = new HashMap<>();
     private MetadataImage image = MetadataImage.EMPTY;
 
+    /// The offset of the first of `images`.
+    private long base;
+
     MetadataChecker(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
@@ -49,10 +52,22 @@ final class MetadataChecker {
         image = MetadataImage.EMPTY;
     }
 
+    /// The log begins again with this snapshot.
+    void quorumIsRecovered(MetadataImage recovered) {
+        images.clear();
+        images.add(recovered);
+        base = recovered.offset();
+        image = recovered;
+    }
+
+    MetadataImage imageAt(long offset) {
+        return images.get(Math.toIntExact(offset - base));
+    }
+
     void followQuorum() {
         var quorum = cluster.quorum();
-        while (images.size() <= quorum.committedIndex()) {
-            int index = images.size();
+        while (base + images.size() <= quorum.committedIndex()) {
+            long index = base + images.size();
             MetadataBatch batch = quorum.committed(index);
             if (batch != null) {
                 var delta = new MetadataDelta(image);
@@ -115,15 +130,35 @@ final class MetadataChecker {
         if (before != null && now.offset() < before.offset()) {
             cluster.fail(node + " goes back in metadata from " + before.offset() + " to " + now.offset(), null);
         }
+        if (before != null && !before.isEmpty() && before.offset() < base && now.offset() >= base) {
+            LostQuorum.checkNothingFalls(cluster, before, now);
+        }
+        // The old voters of a recovered quorum are not followed here.
+        if (now.offset() < base) {
+            noteRemovedReplicas(node, now);
+            return;
+        }
         if (replaced.stream()
                 .anyMatch(log -> now.offset() < log.size() && now.sameContents(log.get((int) now.offset())))) {
             return;
         }
         // Not where they end, too: a snapshot may end with an entry that holds no batch.
-        if (now.offset() >= images.size()) {
+        if (now.offset() >= base + images.size()) {
             cluster.fail(node + " has metadata at " + now.offset() + " that is not committed", null);
-        } else if (!now.sameContents(images.get((int) now.offset()))) {
+        } else if (!now.sameContents(imageAt(now.offset()))) {
             cluster.fail(node + " has other metadata at " + now.offset() + " than was committed", null);
+        }
+    }
+
+    /// Old voters may complete a reassignment that the recovered quorum begins again.
+    private void noteRemovedReplicas(SimulatedNode node, MetadataImage old) {
+        for (TopicImage topic : old.topics().topics()) {
+            topic.partitions().forEach((number, partition) -> {
+                if (!partition.replicas().contains(node.id())) {
+                    var id = new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), number));
+                    cluster.checks().logs().mirror(node.id(), id).takenAway();
+                }
+            });
         }
     }
 }

@@ -63,7 +63,9 @@ record Scenario(
         }
 
         static Family of(long seed) {
-            return seed >= OPERATOR.firstSeed ? OPERATOR : seed >= AMBUSH.firstSeed ? AMBUSH : NEMESIS;
+            return seed >= OPERATOR.firstSeed
+                    ? OPERATOR
+                    : seed >= AMBUSH.firstSeed && !LostQuorum.isIn(seed) ? AMBUSH : NEMESIS;
         }
 
         long firstSeed() {

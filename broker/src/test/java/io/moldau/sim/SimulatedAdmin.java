@@ -3,7 +3,9 @@ package io.moldau.sim;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -26,6 +28,7 @@ import io.moldau.wire.protocol.Message;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,8 @@ final class SimulatedAdmin extends SimulatedClient {
         record Reassign(TopicPartition partition, @Nullable List<Integer> replicas) implements Task {}
 
         record ElectPreferred() implements Task {}
+
+        record FinishRecovery() implements Task {}
 
         record FromTheBeginning(String shareGroup) implements Task {}
     }
@@ -80,6 +85,11 @@ final class SimulatedAdmin extends SimulatedClient {
         next();
     }
 
+    void finishRecovery() {
+        tasks.add(new Task.FinishRecovery());
+        next();
+    }
+
     void readFromTheBeginning(String shareGroup) {
         tasks.add(new Task.FromTheBeginning(shareGroup));
         next();
@@ -106,6 +116,10 @@ final class SimulatedAdmin extends SimulatedClient {
             return;
         }
         busy = true;
+        // What an operator changes at old voters is lost by design.
+        while (cluster().quorumOf(controller) != cluster().quorum()) {
+            controller = (controller + 1) % cluster().scenario().controllers();
+        }
         Task task = tasks.getFirst();
         switch (task) {
             case Task.Create create ->
@@ -159,6 +173,20 @@ final class SimulatedAdmin extends SimulatedClient {
                             : error(failure);
                     done(task, error, Set.of());
                 });
+            }
+            case Task.FinishRecovery() -> {
+                var request = AlterRecoveryRequest.newBuilder().setFinish(true).build();
+                var _ = ask(
+                                controller,
+                                "finish recovery",
+                                process -> Objects.requireNonNull(process.localController())
+                                        .call(AlterRecovery.CALL, request))
+                        .whenComplete((response, failure) -> done(
+                                task,
+                                response == null
+                                        ? error(failure)
+                                        : response.getUnfinished() ? Errors.BROKER_NOT_AVAILABLE : Errors.NONE,
+                                Set.of()));
             }
             case Task.ElectPreferred() -> {
                 var request = new ElectLeadersRequestData()

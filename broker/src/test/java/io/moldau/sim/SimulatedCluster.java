@@ -14,6 +14,7 @@ import io.moldau.metadata.quorum.SimulatedQuorum;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ final class SimulatedCluster {
     private final Scheduler scheduler;
     private final Scenario scenario;
     private final SimulatedNetwork network;
-    private final SimulatedQuorum.Group quorum;
+    private SimulatedQuorum.Group quorum;
     private final SplittableRandom random;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Checks checks;
@@ -54,6 +55,7 @@ final class SimulatedCluster {
     private final List<SimulatedShareConsumer> shareConsumers = new ArrayList<>();
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
+    private final @Nullable LostQuorum lostQuorum;
     private @Nullable SimulatedNode spare;
     private boolean quorumScheduled;
     private @Nullable SimulationFailure failure;
@@ -77,6 +79,7 @@ final class SimulatedCluster {
         this.admin = new SimulatedAdmin(this);
         this.nemesis = new Nemesis(this);
         this.operator = scenario.family() == Scenario.Family.OPERATOR ? new Operator(this) : null;
+        this.lostQuorum = LostQuorum.isIn(seed) ? new LostQuorum(this) : null;
         log.note(null, "scenario", scenario.toString(), seed);
     }
 
@@ -96,6 +99,21 @@ final class SimulatedCluster {
 
     SimulatedQuorum.Group quorum() {
         return quorum;
+    }
+
+    /// The quorum that this controller's disk belongs to.
+    SimulatedQuorum.Group quorumOf(int node) {
+        return lostQuorum != null && lostQuorum.isOldVoter(node)
+                ? Objects.requireNonNull(lostQuorum.oldVoters())
+                : quorum;
+    }
+
+    void replaceQuorum(SimulatedQuorum.Group recovered) {
+        quorum = recovered;
+    }
+
+    private SimulatedQuorum.@Nullable Group oldVoters() {
+        return lostQuorum == null ? null : lostQuorum.oldVoters();
     }
 
     EventLog log() {
@@ -234,6 +252,9 @@ final class SimulatedCluster {
         if (scenario.family() == Scenario.Family.AMBUSH) {
             new Ambush(this).start(seed);
         }
+        if (lostQuorum != null) {
+            lostQuorum.start();
+        }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
         nemesis.stop();
@@ -317,11 +338,15 @@ final class SimulatedCluster {
 
     /// Whatever can happen inside the quorum does, one thing at a time.
     private void driveQuorum() {
-        if (!quorumScheduled && quorum.hasWork()) {
+        SimulatedQuorum.Group old = oldVoters();
+        if (!quorumScheduled && (quorum.hasWork() || (old != null && old.hasWork()))) {
             quorumScheduled = true;
             scheduler.after(random.nextLong(10_000, 400_000), null, "quorum", () -> {
                 quorumScheduled = false;
                 quorum.step();
+                if (old != null) {
+                    old.step();
+                }
             });
         }
     }
@@ -337,7 +362,8 @@ final class SimulatedCluster {
                         electable.add(id);
                     }
                 }
-                if (electable.size() > scenario.controllers() / 2) {
+                // A recovered quorum has one voter until the others join it.
+                if (electable.size() > (oldVoters() == null ? scenario.controllers() / 2 : 0)) {
                     int elected = electable.get(random.nextInt(electable.size()));
                     log.note(node(elected), "elected", "");
                     quorum.elect(elected);
@@ -477,6 +503,9 @@ final class SimulatedCluster {
     /// What is not as it should be, null if nothing.
     private @Nullable String complaint() {
         MetadataImage image = checks.metadata().image();
+        if (lostQuorum != null && (image.history().recovery().isNone() || image.isRecoveryUnfinished())) {
+            return "the recovery of the quorum is not finished";
+        }
         for (SimulatedNode node : nodes) {
             SimulatedNode.Process process = node.process();
             if (process == null) {

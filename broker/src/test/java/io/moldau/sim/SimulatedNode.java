@@ -161,7 +161,7 @@ final class SimulatedNode extends Machine {
         process = null;
         endLife();
         if (scenario.isController(id())) {
-            cluster.quorum().crash(id());
+            cluster.quorumOf(id()).crash(id());
         }
         switch (end) {
             case KILLED -> disk.killProcess();
@@ -214,7 +214,8 @@ final class SimulatedNode extends Machine {
     /// One run of the node.
     final class Process implements SimulatedNetwork.Server {
 
-        private final NodeConfig config = SimulatedSettings.config(brokerId, host, scenario);
+        private final NodeConfig config =
+                SimulatedSettings.config(brokerId, host, scenario, LostQuorum.isIn(cluster.seed()));
         private final SimulatedSettings settings = new SimulatedSettings(config, scenario, random.split());
         private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
@@ -230,7 +231,7 @@ final class SimulatedNode extends Machine {
 
         Process() {
             if (scenario.isController(id())) {
-                SimulatedQuorum reopened = cluster.quorum().reopen(id());
+                SimulatedQuorum reopened = cluster.quorumOf(id()).reopen(id());
                 QuorumController made = newController(reopened);
                 MetadataFetchService service =
                         new MetadataFetchService(CLUSTER, reopened, thread("metadata fetches"), SimulatedNode.this);

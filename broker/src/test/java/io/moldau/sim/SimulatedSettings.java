@@ -30,10 +30,11 @@ final class SimulatedSettings extends BrokerSettings {
     }
 
     /// Always those of a broker: controllers are made without a listener.
-    static NodeConfig config(int nodeId, String host, Scenario scenario) {
+    static NodeConfig config(int nodeId, String host, Scenario scenario, boolean copiesMetadata) {
         return NodeConfig.fromProperties(Map.ofEntries(
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
+                set(MoldauKeys.METADATA_COPY_ENABLE.name(), copiesMetadata),
                 set("listeners", SimulatedNode.LISTENER + "://" + host + ":" + SimulatedNode.PORT),
                 set("controller.listener.names", "CONTROLLER"),
                 set("controller.quorum.bootstrap.servers", "node-0:9093"),

@@ -88,6 +88,15 @@ class SimulationTest {
         assertHold(Squeeze.FIRST_SEED, Long.getLong("moldau.squeeze.seeds", LONG ? 100 : 2));
     }
 
+    @Test
+    void everySeedWithALostQuorumHolds() throws Exception {
+        Set<String> happened = assertHold(LostQuorum.FIRST_SEED, Long.getLong("moldau.recovery.seeds", LONG ? 100 : 2));
+        assertThat(happened).contains("quorum recovered");
+        if (LONG) {
+            assertThat(happened).contains("stale source", "copies read", "old voters lead");
+        }
+    }
+
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
         Set<String> happened = ConcurrentHashMap.newKeySet();

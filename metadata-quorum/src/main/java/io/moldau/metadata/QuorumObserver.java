@@ -103,7 +103,7 @@ final class QuorumObserver implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (quorum.isObserver()) {
+        if (quorum.isObserver() && !quorum.isSuperseded()) {
             observe();
         } else {
             stopFetching();

@@ -98,6 +98,7 @@ final class ChangeDescriber {
                         before.cluster().mode(id).describe(),
                         after.cluster().mode(id).describe());
             }
+            case RECOVERY -> new Described("recovery of the quorum", recovery(before), recovery(after));
             case UNREGISTER_BROKER ->
                 new Described("broker " + record.getUnregisterBroker().getBrokerId(), "registered", null);
             case UNREGISTER_CONTROLLER ->
@@ -175,5 +176,11 @@ final class ChangeDescriber {
                 "quota " + record.getKey() + " of " + entity,
                 old == null ? null : old.toString(),
                 record.hasValue() ? String.valueOf(record.getValue()) : null);
+    }
+
+    private static String recovery(MetadataImage image) {
+        return image.isRecoveryUnfinished()
+                ? "unfinished, without brokers " + image.history().recovery().withoutBrokers()
+                : "finished";
     }
 }

@@ -234,6 +234,13 @@ public final class MoldauKeys {
             .importance(LOW)
             .describedAs("Time between the starts of two scrubs of all logs.");
 
+    public static final ConfigKey<Boolean> METADATA_COPY_ENABLE = ConfigKey.of(
+                    "moldau.metadata.copy.enable", ConfigType.bool())
+            .defaultTo(true)
+            .importance(LOW)
+            .describedAs(
+                    "Whether a broker keeps a copy of the metadata in its first log directory, for `moldau quorum recover`. The copy includes SCRAM keys and passwords among the dynamic settings.");
+
     public static final ConfigKey<String> SSL_ENGINE = ConfigKey.of(
                     "moldau.ssl.engine", ConfigType.oneOf("auto", "openssl", "jvm"))
             .defaultTo("auto")
@@ -288,6 +295,7 @@ public final class MoldauKeys {
             KnownKey.used(READ_CHECK_INTERVAL_MS),
             KnownKey.used(PRODUCER_ID_MIN_IDLE_MS),
             KnownKey.used(SCRUB_BYTES_PER_SECOND),
+            KnownKey.used(METADATA_COPY_ENABLE),
             KnownKey.used(SCRUB_INTERVAL_MS));
 
     private MoldauKeys() {}

@@ -139,10 +139,14 @@ final class ControllerDirectory {
         if (order.isEmpty()) {
             throw new IllegalStateException("no controller is known");
         }
+        // Doubts last as long as failures go on. Otherwise the first two would be asked in turn, and a third never.
+        if (doubtfulForMetadata.values().stream().allMatch(until -> until - nowNanos <= 0)) {
+            doubtfulForMetadata.clear();
+        }
         ControllerAddress best = order.getFirst();
         long bestUntil = Long.MAX_VALUE;
         for (ControllerAddress address : order) {
-            if (!isDoubtful(doubtfulForMetadata, address, nowNanos)) {
+            if (!doubtfulForMetadata.containsKey(address)) {
                 return address;
             }
             // All have failed: the one that did so longest ago.

@@ -52,6 +52,14 @@ public final class DirectoryStamps implements MetadataPublisher, AutoCloseable {
         return stamps.getOrDefault(directory, MoldauVersion.OLDEST);
     }
 
+    /// As [#of], after writing the stamps that are due. May wait for the disk.
+    public MoldauVersion await(Path directory) {
+        if (!of(directory).isAtLeast(finalized)) {
+            write();
+        }
+        return of(directory);
+    }
+
     @Override
     public String name() {
         return "directory stamps";

@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// The file in which a data directory stores its [MetadataPosition]: properties behind a checksum line. A reader
@@ -24,6 +27,13 @@ public final class PositionFile {
     ///
     /// @throws IOException if it cannot be read, is corrupt, or is of a newer version
     public static Optional<MetadataPosition> read(LogStorage storage, Path directory) throws IOException {
+        return readAll(storage, directory).map(Content::position);
+    }
+
+    /// @param predecessors the incarnations that a recovery has replaced by that of the position
+    record Content(MetadataPosition position, List<Uuid> predecessors) {}
+
+    static Optional<Content> readAll(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         if (!storage.exists(file)) {
             return Optional.empty();
@@ -37,20 +47,35 @@ public final class PositionFile {
             var properties = new Properties();
             properties.load(new StringReader(fields));
             FileFormat.METADATA_POSITION.checkReadable(file, Long.parseLong(properties.getProperty("version", "1")));
-            return Optional.of(new MetadataPosition(
+            var position = new MetadataPosition(
                     Uuid.fromString(properties.getProperty("incarnation", "")),
                     Uuid.fromString(properties.getProperty("activation.id", "")),
                     Integer.parseInt(properties.getProperty("term", "")),
-                    Long.parseLong(properties.getProperty("offset", ""))));
+                    Long.parseLong(properties.getProperty("offset", "")));
+            List<Uuid> predecessors = Stream.of(
+                            properties.getProperty("predecessors", "").split(",", -1))
+                    .filter(id -> !id.isEmpty())
+                    .map(Uuid::fromString)
+                    .toList();
+            return Optional.of(new Content(position, predecessors));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is corrupt: " + e.getMessage(), e);
         }
     }
 
     static void write(LogStorage storage, Path directory, MetadataPosition position) throws IOException {
+        write(storage, directory, position, List.of());
+    }
+
+    static void write(LogStorage storage, Path directory, MetadataPosition position, List<Uuid> predecessors)
+            throws IOException {
         String fields = "incarnation=" + position.incarnation() + "\nactivation.id=" + position.activationId()
                 + "\nterm=" + position.term() + "\noffset=" + position.offset() + "\nversion="
                 + FileFormat.METADATA_POSITION.version() + "\n";
+        if (!predecessors.isEmpty()) {
+            fields +=
+                    "predecessors=" + predecessors.stream().map(Uuid::toString).collect(Collectors.joining(",")) + "\n";
+        }
         storage.replace(directory.resolve(NAME), withChecksum(fields).getBytes(StandardCharsets.UTF_8), true);
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.Uuid;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -32,6 +33,8 @@ public final class PositionWriter implements MetadataPublisher, AutoCloseable {
     private final Executor background;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
+    private volatile List<Uuid> predecessors = List.of();
+
     // Guarded by this.
     private final Set<Path> failing = new HashSet<>();
     private MetadataPosition written;
@@ -60,6 +63,29 @@ public final class PositionWriter implements MetadataPublisher, AutoCloseable {
         }
     }
 
+    /// Binds the node to a recovered quorum at its first metadata, durably and before anything acts on it. The
+    /// node then refuses the old voters, and any other recovery of them. Must be the first publisher.
+    public MetadataPublisher recoveries() {
+        return new MetadataPublisher() {
+            @Override
+            public String name() {
+                return "metadata position after a recovery";
+            }
+
+            @Override
+            public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+                predecessors = newImage.history().recovery().predecessors();
+                if (!predecessors.isEmpty()
+                        && !seen.position()
+                                .incarnation()
+                                .equals(newImage.cluster().incarnation())
+                        && seen.advance(MetadataPosition.ofRecovery(newImage))) {
+                    write();
+                }
+            }
+        };
+    }
+
     private void schedule() {
         if (!scheduled.compareAndSet(false, true)) {
             return;
@@ -85,7 +111,7 @@ public final class PositionWriter implements MetadataPublisher, AutoCloseable {
         }
         for (Path directory : directories) {
             try {
-                PositionFile.write(storage, directory, position);
+                PositionFile.write(storage, directory, position, predecessors);
                 failing.remove(directory);
             } catch (IOException e) {
                 // The logs decide whether the directory is full or has failed. The next change tries again.

@@ -1,5 +1,6 @@
 package io.moldau.broker.lifecycle;
 
+import io.moldau.common.Uuid;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataImage;
@@ -7,8 +8,10 @@ import io.moldau.metadata.image.MetadataPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +36,13 @@ public final class SeenMetadata {
     /// @throws StartException if two of them belong to different incarnations of the cluster
     public static SeenMetadata read(LogStorage storage, Collection<Path> directories) {
         Map<Path, MetadataPosition> stored = new LinkedHashMap<>();
+        Set<Uuid> superseded = new HashSet<>();
         for (Path directory : directories) {
             try {
-                PositionFile.read(storage, directory)
-                        .ifPresent(
-                                found -> stored.put(directory.toAbsolutePath().normalize(), found));
+                PositionFile.readAll(storage, directory).ifPresent(found -> {
+                    stored.put(directory.toAbsolutePath().normalize(), found.position());
+                    superseded.addAll(found.predecessors());
+                });
             } catch (NewerFormatException e) {
                 throw new StartException(String.valueOf(e.getMessage()), e);
             } catch (IOException e) {
@@ -47,6 +52,10 @@ public final class SeenMetadata {
         }
         Map.Entry<Path, MetadataPosition> latest = null;
         for (Map.Entry<Path, MetadataPosition> next : stored.entrySet()) {
+            if (superseded.contains(next.getValue().incarnation())) {
+                // It was offline when the node joined a recovered quorum.
+                continue;
+            }
             if (latest != null
                     && !latest.getValue().incarnation().equals(next.getValue().incarnation())) {
                 throw new StartException("Data directory " + latest.getKey() + " belongs to incarnation "

@@ -135,6 +135,19 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 .filter(id -> !image.cluster().isUnfenced(id) && id != partitions.localId())
                 .sorted()
                 .toList();
+        if (image.isRecoveryUnfinished()) {
+            hazards.raise(
+                    Hazard.NO_COMPLETE_REPLICA,
+                    SUBJECT,
+                    "After the recovery of the quorum, partitions get a leader once all their replicas have reported. "
+                            + (absent.isEmpty()
+                                    ? "If this persists, check for a failed log directory or a corrupt log with"
+                                            + " 'moldau doctor'."
+                                    : "Start the brokers " + absent + " with their data.")
+                            + " Only if a broker's data is gone for good, 'moldau quorum recover --without-broker ID"
+                            + " --confirm' goes on without it and loses the records that it alone has.");
+            return;
+        }
         TopicIdPartition example = waiting.stream()
                 .map(Map.Entry::getKey)
                 .min(Comparator.comparing(TopicIdPartition::topic).thenComparingInt(TopicIdPartition::partition))

@@ -34,10 +34,11 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(registry.localId());
+        boolean mayDelete = !newImage.isRecoveryUnfinished() && !delta.crossesRecovery();
         for (TopicIdPartition gone : changes.deleted()) {
             PartitionRegistration remaining = newImage.topics()
                     .partition(gone.topicId(), gone.topicPartition().partition());
-            if (remaining == null || RemovedReplicas.areRedundant(newImage, remaining)) {
+            if (mayDelete && (remaining == null || RemovedReplicas.areRedundant(newImage, remaining))) {
                 registry.delete(gone.topicPartition());
             } else {
                 registry.setAside(gone.topicPartition());
@@ -75,6 +76,9 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     /// A change of a broker's own settings may reach every topic that does not override them.
     private Set<String> topicsWithOtherSettings(MetadataDelta delta, MetadataImage image) {
         Set<String> topics = new LinkedHashSet<>();
+        if (delta.base().isRecoveryUnfinished() != image.isRecoveryUnfinished()) {
+            image.topics().topics().forEach(topic -> topics.add(topic.name()));
+        }
         for (ConfigResource resource : delta.configsDelta().changedResources()) {
             switch (resource.type()) {
                 case TOPIC -> {

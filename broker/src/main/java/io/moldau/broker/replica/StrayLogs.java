@@ -84,7 +84,8 @@ public final class StrayLogs implements MetadataPublisher {
         }
         Set<Uuid> deletedTopics = Set.copyOf(newImage.history().deletedTopics());
         for (PartitionLog log : strays) {
-            boolean keep = !deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage);
+            boolean keep = newImage.isRecoveryUnfinished()
+                    || (!deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage));
             LOG.warn(
                     "{} a stray log partition={} topicId={} directory={}",
                     keep ? "Setting aside" : "Deleting",

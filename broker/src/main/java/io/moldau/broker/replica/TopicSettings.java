@@ -24,4 +24,17 @@ public record TopicSettings(
     public TopicSettings(LogConfig log, int minInsyncReplicas) {
         this(log, minInsyncReplicas, Durability.REPLICATED);
     }
+
+    /// The same without retention and compaction. `cleanup.policy` stays, since it also decides what is
+    /// accepted.
+    public TopicSettings keepingEverything() {
+        LogConfig kept = log.toBuilder()
+                .retentionMs(-1)
+                .retentionBytes(-1)
+                .storageBudgetBytes(-1)
+                .minCompactionLagMs(Long.MAX_VALUE)
+                .maxCompactionLagMs(Long.MAX_VALUE)
+                .build();
+        return new TopicSettings(kept, minInsyncReplicas, durability, throttledLeaders, throttledFollowers);
+    }
 }

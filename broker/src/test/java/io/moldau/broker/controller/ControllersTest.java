@@ -23,11 +23,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +106,19 @@ class ControllersTest {
         member(1).epoch = 0;
         controllers.metadata().current().fetchMetadata(FetchMetadataRequest.getDefaultInstance());
         assertThat(controllers.leaderId()).isEqualTo(2);
+    }
+
+    @Test
+    void everyControllerIsAskedForMetadataHoweverSlowlyTheOthersFail() {
+        Controllers controllers = three();
+        Set<Integer> asked = new HashSet<>();
+        for (int attempt = 0; attempt < 3; attempt++) {
+            Controllers.Chosen chosen = controllers.chooseForMetadata();
+            asked.add(chosen.address().id());
+            controllers.badForMetadata(chosen);
+            pass(1_100);
+        }
+        assertThat(asked).containsExactlyInAnyOrder(1, 2, 3);
     }
 
     @Test

@@ -31,6 +31,13 @@ public interface LogStorage {
         return open(path, access);
     }
 
+    /// Creates an empty file in place of any other, which only its owner can read where the file system allows
+    /// that.
+    default LogFile createPrivate(Path path) throws IOException {
+        delete(path);
+        return open(path, Access.CREATE);
+    }
+
     boolean exists(Path path);
 
     boolean isDirectory(Path path);

@@ -15,6 +15,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,6 +57,15 @@ public final class NioLogStorage implements LogStorage {
     @Override
     public LogFile openLongLived(Path path, Access access) throws IOException {
         return files.open(path, access, NioLogStorage::openNow);
+    }
+
+    @Override
+    public LogFile createPrivate(Path path) throws IOException {
+        delete(path);
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
+        return open(path, Access.CREATE);
     }
 
     static LogFile openNow(Path path, Access access) throws IOException {

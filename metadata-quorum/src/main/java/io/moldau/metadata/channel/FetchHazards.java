@@ -15,7 +15,7 @@ final class FetchHazards {
     private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final String REMEDY = " This node refuses that metadata and keeps its data. Start the controllers"
-            + " with their latest directories, and do not empty this node's. If that metadata is lost for good, stop"
+            + " with their latest directories, and do not empty this node's. If those are lost, see 'moldau quorum recover --help'. If that metadata is lost for good, stop"
             + " this node and read 'moldau metadata accept --help'.";
 
     private final Hazards hazards;
@@ -65,7 +65,7 @@ final class FetchHazards {
                     "",
                     "No controller has served current metadata since this node started. It deletes nothing meanwhile."
                             + " Start a majority of the controllers with their directories, and check"
-                            + " controller.quorum.voters or controller.quorum.bootstrap.servers.");
+                            + " controller.quorum.voters or controller.quorum.bootstrap.servers. If a majority is lost for good, see 'moldau quorum recover --help'.");
         }
     }
 }

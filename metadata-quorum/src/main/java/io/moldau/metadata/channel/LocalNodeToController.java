@@ -56,7 +56,13 @@ public final class LocalNodeToController implements NodeToController {
 
     @Override
     public <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(NodeCall<Q, R> call, Q request) {
+        if (quorum.isSuperseded()) {
+            return superseded();
+        }
         if (request instanceof FetchMetadataRequest fetch) {
+            if (fetch.getSupersededIncarnationsCount() > 0) {
+                quorum.superseded(MetadataRecords.uuids(fetch.getSupersededIncarnationsList()));
+            }
             return fetches.fetchMetadata(fetch).thenApply(call::asResponse);
         }
         if (request instanceof FetchSnapshotRequest fetch) {
@@ -87,7 +93,17 @@ public final class LocalNodeToController implements NodeToController {
 
     @Override
     public CompletableFuture<Message> forward(ControllerContext context, Message request) {
+        if (quorum.isSuperseded()) {
+            return superseded();
+        }
         CompletableFuture<Message> aboutTheQuorum = quorumRequests.handle(context, request);
         return aboutTheQuorum != null ? aboutTheQuorum : controller.forward(context, request);
+    }
+
+    private static <T> CompletableFuture<T> superseded() {
+        return CompletableFuture.failedFuture(new ApiException(
+                Errors.NOT_CONTROLLER,
+                "This controller belongs to a quorum that 'moldau quorum recover' has replaced. Name the recovered"
+                        + " controller in controller.quorum.bootstrap.servers."));
     }
 }

@@ -191,7 +191,10 @@ public final class MetadataFetchService implements AutoCloseable {
         }
         Uuid theirs = MetadataRecords.uuid(request.getIncarnation());
         Uuid ours = image.cluster().incarnation();
-        ApiError mismatch = !theirs.equals(Uuid.ZERO) && !ours.equals(Uuid.ZERO) && !theirs.equals(ours)
+        ApiError mismatch = !theirs.equals(Uuid.ZERO)
+                        && !ours.equals(Uuid.ZERO)
+                        && !theirs.equals(ours)
+                        && !image.history().recovery().supersedes(theirs)
                 ? PositionCheck.foreign(theirs, image)
                 : PositionCheck.refusal(MetadataPosition.from(request.getSeen()), image, quorum.state());
         if (mismatch != null) {

@@ -174,6 +174,8 @@ public final class MetadataFetcher implements AutoCloseable {
                 .setIncarnation(MetadataRecords.id(
                         position.isNone() ? loader.image().cluster().incarnation() : position.incarnation()))
                 .setSeen(position.toRecord())
+                .addAllSupersededIncarnations(
+                        MetadataRecords.ids(loader.image().history().recovery().predecessors()))
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(-1)
                 .setNextIndex(nextIndex)
@@ -336,6 +338,10 @@ public final class MetadataFetcher implements AutoCloseable {
         try (var in = new BufferedInputStream(Files.newInputStream(scratchFile), 1 << 16)) {
             ImageReader.Loaded loaded = ImageReader.read(in);
             loader.snapshot(loaded.image());
+            if (!loaded.image().history().recovery().isNone()
+                    && !lastLoaded.incarnation().equals(loaded.image().cluster().incarnation())) {
+                lastLoaded = MetadataPosition.ofRecovery(loaded.image());
+            }
             lastTerm = loaded.term();
             nextIndex = loaded.index() + 1;
         } finally {

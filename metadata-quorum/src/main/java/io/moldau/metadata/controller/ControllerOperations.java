@@ -9,6 +9,7 @@ import io.moldau.metadata.controller.op.AlterClientQuotas;
 import io.moldau.metadata.controller.op.AlterConfigs;
 import io.moldau.metadata.controller.op.AlterPartition;
 import io.moldau.metadata.controller.op.AlterPartitionReassignments;
+import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.AlterScramCredentials;
 import io.moldau.metadata.controller.op.AssignReplicasToDirs;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
@@ -130,6 +131,7 @@ public final class ControllerOperations {
                                     request,
                                     p.quorum().describe(),
                                     p.time().milliseconds())),
+            operator(AlterRecovery.CALL, AclOperation.ALTER, _ -> plain(new AlterRecovery()::plan)),
             row(RegisterBroker.CALL, p -> p.liveness().registration()),
             row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),
             row(SilenceReports.CALL, p -> p.liveness().silence()),

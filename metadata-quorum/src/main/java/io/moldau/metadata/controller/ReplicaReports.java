@@ -71,6 +71,11 @@ public final class ReplicaReports {
         for (int id : partition.replicas()) {
             Sender sender = senders.get(id);
             BrokerRegistration broker = image.cluster().broker(id);
+            if (image.history().recovery().skips(id) && !image.cluster().isUnfenced(id)) {
+                // An operator goes on without it: it counts as an empty log.
+                positions.put(id, new LogPosition(-1, 0, 0));
+                continue;
+            }
             if (sender == null || broker == null || broker.epoch() != sender.brokerEpoch()) {
                 continue;
             }

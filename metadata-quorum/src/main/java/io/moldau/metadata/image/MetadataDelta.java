@@ -146,6 +146,7 @@ public final class MetadataDelta {
                         security.withoutToken(record.getRemoveDelegationToken().getTokenId());
             case COUNTERS ->
                 cluster = cluster.withLastBrokerEpoch(record.getCounters().getLastBrokerEpoch());
+            case RECOVERY -> history = history.with(record.getRecovery());
             case NO_OP -> history = history.with(record.getNoOp());
             case BEGIN_TRANSACTION -> openTransaction = openTransaction.plus(record);
             case END_TRANSACTION, ABORT_TRANSACTION ->
@@ -183,6 +184,12 @@ public final class MetadataDelta {
                 quotas,
                 openTransaction,
                 history);
+    }
+
+    /// Whether this leads from the metadata of a lost quorum to that of a recovered one. What the new image
+    /// lacks was then not deleted, but may have been lost.
+    public boolean crossesRecovery() {
+        return !base.isEmpty() && !base.cluster().incarnation().equals(cluster.incarnation());
     }
 
     public boolean featuresChanged() {

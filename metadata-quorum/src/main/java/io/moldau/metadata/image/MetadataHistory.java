@@ -5,6 +5,7 @@ import io.moldau.metadata.record.ActivationRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.NoOpRecord;
+import io.moldau.metadata.record.RecoveryRecord;
 import java.util.List;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
@@ -17,12 +18,17 @@ import org.pcollections.TreePVector;
 ///
 /// @param activations the latest times that a controller became active, oldest first
 /// @param deletedTopics the ids of the topics that were deleted last, oldest first
-public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics) {
+public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics, MetadataRecovery recovery) {
 
     public static final MetadataHistory EMPTY = new MetadataHistory(TreePVector.empty(), TreePVector.empty());
 
     static final int MAX_ACTIVATIONS = 1_000;
     static final int MAX_DELETED_TOPICS = 20_000;
+
+    /// Of a cluster that was never recovered.
+    public MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics) {
+        this(activations, deletedTopics, MetadataRecovery.NONE);
+    }
 
     /// @param previousOffset of the last batch before this activation
     public record Activation(Uuid id, long previousOffset) {}
@@ -57,7 +63,7 @@ public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> del
         return offset > activations.getFirst().previousOffset() && offset <= lastOffset;
     }
 
-    /// A no-op to releases that know no history.
+    /// A no-op to releases that know no history. The recovery has a record of its own.
     public MetadataRecord toRecord() {
         NoOpRecord.Builder record = NoOpRecord.newBuilder().addAllDeletedTopics(MetadataRecords.ids(deletedTopics));
         for (Activation activation : activations) {
@@ -77,13 +83,16 @@ public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> del
                 .toList();
         return new MetadataHistory(
                 newest(activations.plusAll(added), MAX_ACTIVATIONS),
-                newest(
-                        deletedTopics.plusAll(MetadataRecords.uuids(record.getDeletedTopicsList())),
-                        MAX_DELETED_TOPICS));
+                newest(deletedTopics.plusAll(MetadataRecords.uuids(record.getDeletedTopicsList())), MAX_DELETED_TOPICS),
+                recovery);
+    }
+
+    MetadataHistory with(RecoveryRecord record) {
+        return new MetadataHistory(activations, deletedTopics, MetadataRecovery.from(record));
     }
 
     MetadataHistory withDeletedTopic(Uuid topicId) {
-        return new MetadataHistory(activations, newest(deletedTopics.plus(topicId), MAX_DELETED_TOPICS));
+        return new MetadataHistory(activations, newest(deletedTopics.plus(topicId), MAX_DELETED_TOPICS), recovery);
     }
 
     private static <T> PVector<T> newest(PVector<T> all, int max) {

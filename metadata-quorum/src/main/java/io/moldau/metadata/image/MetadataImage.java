@@ -66,6 +66,12 @@ public record MetadataImage(
         return cluster.clusterId().equals(Uuid.ZERO);
     }
 
+    /// Whether the quorum was recovered and no operator has confirmed the result yet. Until then nothing may be
+    /// deleted or moved automatically: settings and assignments may be outdated.
+    public boolean isRecoveryUnfinished() {
+        return history.recovery().unfinished();
+    }
+
     public MetadataImage withProvenance(MetadataProvenance newProvenance) {
         return new MetadataImage(
                 newProvenance,

@@ -32,6 +32,13 @@ public record MetadataPosition(Uuid incarnation, Uuid activationId, int term, lo
                 image.offset());
     }
 
+    /// Where the incarnation of recovered metadata begins. All of its later metadata contains this, and no
+    /// other.
+    public static MetadataPosition ofRecovery(MetadataImage image) {
+        MetadataRecovery recovery = image.history().recovery();
+        return new MetadataPosition(image.cluster().incarnation(), Uuid.ZERO, recovery.term(), recovery.offset());
+    }
+
     /// An absent field, as older releases send it, is [#NONE].
     public static MetadataPosition from(PositionRecord record) {
         Uuid incarnation = MetadataRecords.uuid(record.getIncarnation());
@@ -65,7 +72,11 @@ public record MetadataPosition(Uuid incarnation, Uuid activationId, int term, lo
             return Relation.BEHIND;
         }
         if (!incarnation.equals(image.cluster().incarnation())) {
-            return Relation.FOREIGN;
+            // An operator has decided that recovered metadata stands for all that its predecessors held.
+            MetadataRecovery recovery = image.history().recovery();
+            return recovery.supersedes(incarnation) && offset < recovery.offset()
+                    ? Relation.CONTAINS
+                    : Relation.FOREIGN;
         }
         if (image.history().excludes(activationId, offset, image.offset())) {
             return Relation.DIVERGED;
@@ -78,7 +89,9 @@ public record MetadataPosition(Uuid incarnation, Uuid activationId, int term, lo
 
     /// Stricter than [Relation#CONTAINS], which also holds where the history is unknown.
     public boolean isProvenPartOf(MetadataImage image) {
-        return image.history().includes(activationId) && relationOf(image) == Relation.CONTAINS;
+        return incarnation.equals(image.cluster().incarnation())
+                && image.history().includes(activationId)
+                && relationOf(image) == Relation.CONTAINS;
     }
 
     /// Whether the controller that wrote the image's last batch also wrote this position. It is then only behind

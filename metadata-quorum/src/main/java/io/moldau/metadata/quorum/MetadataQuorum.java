@@ -45,6 +45,14 @@ public interface MetadataQuorum extends AutoCloseable {
     /// What is committed and applied on this node.
     AppliedMetadata applied();
 
+    /// Whether a recovered quorum has replaced the one that this member belongs to. It must serve nothing then.
+    default boolean isSuperseded() {
+        return false;
+    }
+
+    /// A node reports the incarnations that a recovery has replaced. Never blocks.
+    default void superseded(List<Uuid> incarnations) {}
+
     /// Committed entries from `from` on that the log on disk still holds, or null if the first of them is not there
     /// any more. Reads the disk.
     @Nullable

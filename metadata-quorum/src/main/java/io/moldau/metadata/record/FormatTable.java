@@ -156,6 +156,15 @@ final class FormatTable {
             row(LEVEL_2, "ControllerStatus", "voters voters_settled"),
 
             // Level 2: recovery of the quorum
+            row(LEVEL_2, "MetadataRecord", "recovery"),
+            row(
+                    LEVEL_2,
+                    "RecoveryRecord",
+                    "predecessors term offset timestamp_ms former_controllers without_brokers unfinished"),
+            row(LEVEL_2, "FetchMetadataRequest", "superseded_incarnations"),
+            row(LEVEL_2, "ControllerStatus", "superseded_incarnations"),
+            row(LEVEL_2, "AlterRecoveryRequest", "without_brokers finish"),
+            row(LEVEL_2, "AlterRecoveryResponse", "unfinished waiting_partitions absent_brokers"),
 
             // Level 2: the balancer
 

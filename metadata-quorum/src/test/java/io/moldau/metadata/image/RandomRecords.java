@@ -234,6 +234,17 @@ public final class RandomRecords {
                     .setLevel(MoldauVersion.LATEST.level())
                     .build());
         }
+        if (random.nextInt(4) == 0) {
+            return new MetadataRecovery(
+                            List.of(Uuid.random(random)),
+                            1,
+                            2,
+                            3,
+                            List.of(),
+                            List.of(random.nextInt(BROKERS)),
+                            random.nextBoolean())
+                    .toRecord();
+        }
         BrokerMode mode = switch (random.nextInt(4)) {
             case 0 -> BrokerMode.DEFAULT;
             case 1 -> BrokerMode.removed(List.of(Uuid.random(random)));

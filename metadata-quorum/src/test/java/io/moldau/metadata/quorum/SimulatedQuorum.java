@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.image.snapshot.ImageWriter;
 import io.moldau.metadata.record.MetadataBatch;
@@ -85,6 +86,8 @@ public final class SimulatedQuorum implements MetadataQuorum {
         private final int tailEntries;
         private long firstKept;
         private int fenced;
+        /// The index of the first entry; those before it are in the snapshot of a recovery.
+        private long base;
 
         public Group(int size, RandomGenerator random) {
             this(size, random, AppliedMetadata.TAIL_BYTES, AppliedMetadata.TAIL_ENTRIES);
@@ -97,6 +100,25 @@ public final class SimulatedQuorum implements MetadataQuorum {
             for (int id = 0; id < size; id++) {
                 members.add(new SimulatedQuorum(this, id, new AppliedMetadata(tailBytes, tailEntries)));
             }
+        }
+
+        /// A group whose members have only this snapshot. None runs until it is reopened.
+        public static Group recovered(
+                int size, RandomGenerator random, long tailBytes, int tailEntries, MetadataImage image) {
+            var group = new Group(size, random, tailBytes, tailEntries);
+            group.term = image.provenance().epoch();
+            group.base = image.offset() + 1;
+            group.firstKept = group.base;
+            for (SimulatedQuorum member : group.members) {
+                member.applied.reset(image, image.offset(), group.term);
+                member.takeSnapshot().join();
+                member.closed = true;
+            }
+            return group;
+        }
+
+        private Entry entry(long index) {
+            return committed.get(Math.toIntExact(index - base));
         }
 
         public SimulatedQuorum member(int id) {
@@ -121,17 +143,17 @@ public final class SimulatedQuorum implements MetadataQuorum {
         }
 
         public long committedIndex() {
-            return committed.size() - 1;
+            return base + committed.size() - 1;
         }
 
         /// The batch of a committed entry; null for one without metadata.
         public @Nullable MetadataBatch committed(long index) {
-            return committed.get((int) index).batch();
+            return entry(index).batch();
         }
 
         /// The term of a committed entry.
         public int committedTerm(long index) {
-            return committed.get((int) index).term();
+            return entry(index).term();
         }
 
         /// While a member is cut off it applies nothing, and commits nothing if it leads.
@@ -317,7 +339,7 @@ public final class SimulatedQuorum implements MetadataQuorum {
 
     private void applyNext() {
         long index = applied.position().index() + 1;
-        Entry entry = group.committed.get((int) index);
+        Entry entry = group.entry(index);
         if (entry.batch() == null) {
             applied.skip(index, entry.term());
             if (entry.term() == group.term && group.leader == id) {
@@ -391,7 +413,7 @@ public final class SimulatedQuorum implements MetadataQuorum {
         long index = from;
         int bytes = 0;
         for (; index <= applied.position().index() && bytes < maxBytes; index++) {
-            Entry entry = group.committed.get((int) index);
+            Entry entry = group.entry(index);
             if (entry.batch() != null) {
                 int size = entry.batch().getSerializedSize();
                 entries.add(new LogEntry(index, entry.term(), entry.batch(), size));
@@ -403,9 +425,9 @@ public final class SimulatedQuorum implements MetadataQuorum {
 
     @Override
     public int termAt(long index) {
-        return index < group.firstKept || index >= group.committed.size()
+        return index < group.firstKept || index > group.committedIndex()
                 ? -1
-                : group.committed.get((int) index).term();
+                : group.entry(index).term();
     }
 
     @Override
@@ -432,7 +454,7 @@ public final class SimulatedQuorum implements MetadataQuorum {
             ImageReader.Loaded loaded =
                     snapshots.bytes == null ? null : ImageReader.read(new ByteArrayInputStream(snapshots.bytes));
             if (loaded == null) {
-                applied.reset(io.moldau.metadata.image.MetadataImage.EMPTY, -1, 0);
+                applied.reset(MetadataImage.EMPTY, -1, 0);
             } else {
                 applied.reset(loaded.image(), loaded.index(), loaded.term());
             }

@@ -14,6 +14,7 @@ import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
 import io.moldau.metadata.message.QuorumProto;
+import io.moldau.metadata.message.RecoveryProto;
 import io.moldau.metadata.record.FormatLevels.Need;
 import io.moldau.metadata.record.FormatLevels.Row;
 import java.io.IOException;
@@ -33,6 +34,7 @@ class FormatLevelsTest {
     private static final List<FileDescriptor> FILES = List.of(
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
+            RecoveryProto.getDescriptor(),
             ControllerStatusProto.getDescriptor(),
             OperatorProto.getDescriptor());
 

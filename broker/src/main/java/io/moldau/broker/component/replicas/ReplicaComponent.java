@@ -32,6 +32,7 @@ import io.moldau.broker.replica.Replication;
 import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.replica.StrayLogs;
 import io.moldau.broker.replica.TailCache;
+import io.moldau.broker.replica.TopicSettings;
 import io.moldau.broker.replica.fetch.FetcherSettings;
 import io.moldau.broker.replica.fetch.PeerLeaderEndpoint;
 import io.moldau.broker.replica.fetch.ReplicaFetchers;
@@ -171,6 +172,11 @@ public final class ReplicaComponent implements Component {
         return partitions;
     }
 
+    public TopicSettings topicSettings(MetadataImage image, String topic) {
+        TopicSettings settings = node.settings().topic(node.resolver(), topic, image.configs());
+        return image.isRecoveryUnfinished() ? settings.keepingEverything() : settings;
+    }
+
     /// The leaders whose connections broke.
     public HungUpBrokers hungUp() {
         return hungUp;
@@ -208,8 +214,7 @@ public final class ReplicaComponent implements Component {
         publishers.add(
                 Publishers.Phase.REPLICAS,
                 new StrayLogs(config.nodeId(), logs, seen::isCoveredBy),
-                new PartitionChangesPublisher(
-                        partitions, (image, topic) -> node.settings().topic(node.resolver(), topic, image.configs())),
+                new PartitionChangesPublisher(partitions, this::topicSettings),
                 assignments,
                 fetchers,
                 new Settings(node.resolver()),

@@ -34,7 +34,7 @@ public final class GroupMetadataPublisher implements MetadataPublisher {
                 .leaderships(OffsetsTopic.NAME, coordinator.runtime()::resigned, coordinator::elected);
         var deleted = new HashMap<String, Uuid>();
         topics.deletedTopics().forEach(topic -> deleted.put(topic.name(), topic.id()));
-        if (!deleted.isEmpty()) {
+        if (!deleted.isEmpty() && !delta.crossesRecovery()) {
             coordinator.onTopicsDeleted(deleted);
         }
         tellChanges(topics, newImage.offset());

@@ -80,13 +80,15 @@ final class TopicRules {
         return overrides.isEmpty() ? ofCluster : overridden(ofCluster, overrides);
     }
 
-    private static PartitionRules overridden(PartitionRules rules, Map<String, String> overrides) {
+    private PartitionRules overridden(PartitionRules rules, Map<String, String> overrides) {
         String minIsr = overrides.get(MIN_INSYNC_REPLICAS);
         String unclean = overrides.get(UNCLEAN_ELECTION);
         return new PartitionRules(
                 rules.eligibleLeaders(),
                 minIsr == null ? rules.minInsyncReplicas() : minIsr(minIsr, rules.minInsyncReplicas()),
-                unclean == null ? rules.uncleanElection() : Boolean.parseBoolean(unclean.strip()),
+                // After a recovery every ISR is empty, and the first replica to return would win.
+                !image.isRecoveryUnfinished()
+                        && (unclean == null ? rules.uncleanElection() : Boolean.parseBoolean(unclean.strip())),
                 rules.directories(),
                 rules.reports());
     }

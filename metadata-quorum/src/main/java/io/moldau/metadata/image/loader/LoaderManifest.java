@@ -1,6 +1,8 @@
 package io.moldau.metadata.image.loader;
 
 import io.moldau.metadata.image.MetadataProvenance;
+import io.moldau.metadata.message.MetadataEntry;
+import java.util.List;
 
 /// How a new image came about.
 public sealed interface LoaderManifest {
@@ -9,7 +11,14 @@ public sealed interface LoaderManifest {
     MetadataProvenance provenance();
 
     /// By entries of the log.
-    record LogDelta(MetadataProvenance provenance, int batches, long elapsedNanos) implements LoaderManifest {}
+    ///
+    /// @param entries empty if they are not known
+    record LogDelta(MetadataProvenance provenance, int batches, long elapsedNanos, List<MetadataEntry> entries)
+            implements LoaderManifest {
+        public LogDelta(MetadataProvenance provenance, int batches, long elapsedNanos) {
+            this(provenance, batches, elapsedNanos, List.of());
+        }
+    }
 
     /// By a snapshot; the delta is the difference from what the node knew before.
     record Snapshot(MetadataProvenance provenance, long elapsedNanos) implements LoaderManifest {}

@@ -68,7 +68,7 @@ public final class MetadataLoader {
         publish(
                 delta,
                 delta.apply(provenance),
-                new LoaderManifest.LogDelta(provenance, entries.size(), time.nanoseconds() - start));
+                new LoaderManifest.LogDelta(provenance, entries.size(), time.nanoseconds() - start, entries));
     }
 
     /// Jumps to the image of a snapshot.

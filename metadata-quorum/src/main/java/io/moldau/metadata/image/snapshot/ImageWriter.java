@@ -145,6 +145,9 @@ public final class ImageWriter {
         if (!image.history().equals(MetadataHistory.EMPTY)) {
             to.accept(image.history().toRecord());
         }
+        if (!image.history().recovery().isNone()) {
+            to.accept(image.history().recovery().toRecord());
+        }
         image.openTransaction().forEach(to);
     }
 

@@ -10,10 +10,12 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.quorum.admission.Standing.Phase;
 import io.moldau.metadata.quorum.transport.RaftTransport;
+import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +109,7 @@ public final class Admission implements AutoCloseable {
     private final AdmissionSettings settings;
     private final AdmissionFiles files;
     private final Adoption adoption;
+    private final Succession succession;
     private final boolean wasKafkaVoter;
     private final Peers peers;
     private final Standing standing;
@@ -139,6 +143,7 @@ public final class Admission implements AutoCloseable {
         this.standing = new Standing(firstPhase(settings, files, hadLog));
         this.ownStatus = new OwnStatus(settings, time, hadLog);
         this.adoption = new Adoption(settings.directory(), files);
+        this.succession = new Succession(settings.directory(), files, hazards, startNanos);
         AdoptedCopy copy = adoption.copy();
         this.wasKafkaVoter = copy != null && copy.voters().contains(settings.nodeId());
         if (copy != null) {
@@ -221,6 +226,7 @@ public final class Admission implements AutoCloseable {
             if (theirs.getHasLog()) {
                 addressedAsVoter();
             }
+            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), memberState());
             ControllerStatus own = status(memberState());
             if (peers.learn(theirs, own)) {
                 surveys.request();
@@ -231,7 +237,23 @@ public final class Admission implements AutoCloseable {
         return response;
     }
 
+    /// A node reports the incarnations that a recovery has replaced. Never blocks.
+    public void superseded(List<Uuid> incarnations) {
+        if (openRequests.tryAcquire()) {
+            thread.later(0, () -> {
+                openRequests.release();
+                succession.learn(incarnations, memberState());
+            });
+        }
+    }
+
     // ---- What the quorum reports.
+
+    /// [#attach(Member)] with the recovery that the applied metadata records.
+    public void attach(Member started, Supplier<MetadataRecovery> recovery) {
+        succession.attach(recovery);
+        attach(started);
+    }
 
     /// The quorum has started, with or without a log.
     public void attach(Member started) {
@@ -288,6 +310,11 @@ public final class Admission implements AutoCloseable {
         return standing.isWaiting();
     }
 
+    /// Whether a recovered quorum has replaced the one that this controller's log belongs to.
+    public boolean isSuperseded() {
+        return succession.isSuperseded();
+    }
+
     public boolean isRecovering() {
         return standing.phase() == Phase.RECOVERING;
     }
@@ -303,7 +330,7 @@ public final class Admission implements AutoCloseable {
 
     /// Whether this controller may vote for a candidate whose log ends there; for itself, whether it may stand.
     public boolean mayVoteFor(LogPosition candidate) {
-        return clones.isCleared() && standing.mayVoteFor(candidate, peers.latest());
+        return !isSuperseded() && clones.isCleared() && standing.mayVoteFor(candidate, peers.latest());
     }
 
     /// Whether this controller, whose log ends there, may stand for election.
@@ -326,7 +353,8 @@ public final class Admission implements AutoCloseable {
     ///
     /// @param leaderIncarnation null if the leader does not say
     public boolean mayFollow(long leaderTerm, @Nullable Uuid leaderIncarnation) {
-        return standing.mayFollow(leaderTerm, leaderIncarnation == null ? Uuid.ZERO : leaderIncarnation);
+        return !isSuperseded()
+                && standing.mayFollow(leaderTerm, leaderIncarnation == null ? Uuid.ZERO : leaderIncarnation);
     }
 
     /// Where this voter of a dynamic quorum has responded in person; null if it has not.
@@ -382,6 +410,11 @@ public final class Admission implements AutoCloseable {
         MemberState state = memberState();
         if (state != null) {
             advance(state);
+            List<PeerAddress> former =
+                    succession.due(state, settings.address(), time.nanoseconds(), time.milliseconds());
+            if (!former.isEmpty()) {
+                var _ = peers.ask(former, status(state));
+            }
         }
         if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
             ask(state);
@@ -429,6 +462,9 @@ public final class Admission implements AutoCloseable {
         surveys.ended(now);
         MemberState state = memberState();
         ControllerStatus own = status(state);
+        for (ControllerStatus theirs : result.statuses().values()) {
+            succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+        }
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
         int voters = settings.isFixed() ? settings.fixedVoters().size() : state == null ? 0 : state.voters();
@@ -538,6 +574,7 @@ public final class Admission implements AutoCloseable {
         return ownStatus
                 .describe(standing.phase(), state)
                 .setSearching(clones.isSearching())
+                .addAllSupersededIncarnations(MetadataRecords.ids(succession.known(state)))
                 .addAllOthers(settings.isFixed() ? settings.fixedAddresses() : peers.found())
                 .build();
     }

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 ///     recovering.mark   the log is being refilled after a loss: its entries give no right to vote
 ///     founder.mark      this controller founded the cluster: it votes although its log may still be empty
 ///     outdated.mark     another controller has adopted newer metadata of Kafka: this one votes but does not stand
+///     superseded.mark   a recovered quorum has replaced the one of this log: it neither votes nor serves
 public final class AdmissionFiles {
 
     private static final String RECOVERING = "recovering.mark";
     private static final String FOUNDER = "founder.mark";
     private static final String OUTDATED = "outdated.mark";
+    private static final String SUPERSEDED = "superseded.mark";
     /// raft/GROUP/current/FILE
     private static final int LOG_DEPTH = 3;
 
@@ -58,6 +60,14 @@ public final class AdmissionFiles {
 
     void markFounder() throws IOException {
         create(FOUNDER);
+    }
+
+    boolean isSuperseded() {
+        return Files.exists(directory.resolve(SUPERSEDED));
+    }
+
+    void markSuperseded() throws IOException {
+        create(SUPERSEDED);
     }
 
     boolean isOutdated() {

@@ -173,7 +173,9 @@ final class AdmissionRules {
                 ? text + " If a majority of the voters has lost its logs for good, "
                         + command(OperatorOrder.RESUME, settings)
                         + " lets the best remaining log lead; changes that only the lost logs held are gone then."
-                : text;
+                        + " From moldau.version 2 on, 'moldau quorum recover' is safer: it also reads the brokers'"
+                        + " copies."
+                : text + " If a majority of the voters has lost its logs for good, see 'moldau quorum recover --help'.";
     }
 
     private static String existedBefore(AdmissionSettings settings, ControllerStatus witness) {
@@ -182,6 +184,7 @@ final class AdmissionRules {
                 : "";
         return "No metadata log was found, but a cluster has existed: controller " + id(witness) + " reports that "
                 + witness.getEvidence() + ". Mount or restore the controllers' disks." + others
+                + " If they are lost, 'moldau quorum recover' makes a quorum from the brokers' copies of the metadata."
                 + " Only if the metadata is lost for good, " + command(OperatorOrder.FOUND, settings)
                 + " founds an empty cluster, which brokers with the old data do not join.";
     }

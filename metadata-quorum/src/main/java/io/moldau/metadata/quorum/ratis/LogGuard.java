@@ -137,7 +137,8 @@ final class LogGuard {
                 + " leads another incarnation of the cluster (" + theirs + ") than the one in " + directory + " ("
                 + log.committedIncarnation() + ").";
         // Without any it is a leader that was deposed while the cluster was founded, or one that soon has another.
-        if (!Uuid.ZERO.equals(theirs)) {
+        // One that a recovery has replaced is about to be fenced, and raises a hazard of its own.
+        if (theirs != null && !theirs.equals(Uuid.ZERO) && !log.supersedes(theirs)) {
             hazards.raise(Hazard.FOREIGN_METADATA, SUBJECT, cause + remedy());
         }
         throw new IOException(cause);

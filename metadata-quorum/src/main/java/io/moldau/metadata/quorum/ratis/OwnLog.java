@@ -107,6 +107,11 @@ final class OwnLog {
         return (int) crc.getValue() ^ data.size();
     }
 
+    /// Whether this log continues that incarnation after a recovery.
+    boolean supersedes(Uuid incarnation) {
+        return applied.image().history().recovery().supersedes(incarnation);
+    }
+
     LeaderHistory history() {
         AppliedMetadata.Position position = applied.position();
         return new LeaderHistory(position.image().history().activations(), position.index());

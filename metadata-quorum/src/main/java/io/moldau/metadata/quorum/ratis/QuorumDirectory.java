@@ -326,6 +326,17 @@ public final class QuorumDirectory {
         return Uuid.fromString(required(read(file), "cluster.id", file));
     }
 
+    /// The node that the directory belongs to; -1 if its `quorum.properties` is missing or corrupt.
+    static int nodeIdOf(Path path) {
+        Path file = path.resolve("quorum.properties");
+        try {
+            return Integer.parseInt(required(read(file), "node.id", file));
+        } catch (IOException | NumberFormatException e) {
+            LOG.debug("the node id in {} cannot be read", file, e);
+            return -1;
+        }
+    }
+
     CommitMark commitMark() {
         return new CommitMark(path.resolve("commit.mark"), directoryId);
     }

@@ -52,7 +52,7 @@ final class QuorumWatch {
     private static String leaderless(List<Voter> voters) {
         if (voters.isEmpty()) {
             return "This controller is not a voter and finds no leader of the metadata quorum. Check"
-                    + " controller.quorum.bootstrap.servers, and that a majority of the voters runs.";
+                    + " controller.quorum.bootstrap.servers, and that a majority of the voters runs. If a majority is lost for good, see 'moldau quorum recover --help'.";
         }
         List<String> named = voters.stream()
                 .map(voter -> voter.nodeId() + "@" + voter.host() + ":" + voter.port())
@@ -60,6 +60,6 @@ final class QuorumWatch {
                 .toList();
         return "The metadata quorum has no leader, so no metadata can change. It needs " + (voters.size() / 2 + 1)
                 + " of the voters " + named + " running with their logs: start them, check these addresses, and see"
-                + " what /ready says on each. Do not empty any directory.";
+                + " what /ready says on each. Do not empty any directory. If a majority is lost for good, see 'moldau quorum recover --help'.";
     }
 }

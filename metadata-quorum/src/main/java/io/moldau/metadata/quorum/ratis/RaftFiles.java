@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import io.moldau.common.Uuid;
+import io.moldau.common.disk.DurableDirectories;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.metadata.image.snapshot.ImageReader;
 import io.moldau.metadata.quorum.Voter;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -252,6 +254,16 @@ final class RaftFiles {
                 }
             }
         }
+    }
+
+    /// Writes vote and voters of a log that begins after a snapshot, in a directory that has neither yet.
+    void begin(long term, long index, RaftConfigurationProto configuration) throws IOException {
+        Path current = group.resolve("current");
+        DurableDirectories.create(current);
+        voteMark.write(new VoteMark.Vote(term, ""));
+        writeVote(current.resolve("raft-meta"), new Vote(term, ""));
+        sealVoters(term, index, configuration);
+        DurableFiles.replace(current.resolve("raft-meta.conf"), Objects.requireNonNull(voters.read()));
     }
 
     // ---- vote

@@ -292,7 +292,7 @@ public final class RatisQuorum implements MetadataQuorum {
         }
         started = true;
         snapshotScheduler.start();
-        admission.attach(reads::memberState);
+        admission.attach(reads::memberState, () -> applied.image().history().recovery());
         var _ = admission.founding().thenRun(() -> inMaintenance(this::openLater));
         maintenance.scheduleWithFixedDelay(this::maintain, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         watching.scheduleWithFixedDelay(this::watch, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
@@ -530,6 +530,19 @@ public final class RatisQuorum implements MetadataQuorum {
     }
 
     @Override
+    public boolean isSuperseded() {
+        return admission.isSuperseded();
+    }
+
+    @Override
+    public void superseded(List<Uuid> incarnations) {
+        // Every fetch of a recovered cluster's brokers comes here.
+        if (!applied.image().history().recovery().predecessors().containsAll(incarnations)) {
+            admission.superseded(incarnations);
+        }
+    }
+
+    @Override
     public boolean hasJoined() {
         return !admission.isWaiting() && quorumWatch.hasHadLeader(reads.hasLeader());
     }
@@ -568,7 +581,11 @@ public final class RatisQuorum implements MetadataQuorum {
                 PeerNote note = PeerNote.decode(request);
                 QuorumListener told = listener;
                 String key = new Voter(directory.nodeId(), directory.directoryId(), "", 0).key();
-                boolean ready = !config.fixed() && note.sender().equals(key) && told != null && !member.closing;
+                boolean ready = !config.fixed()
+                        && note.sender().equals(key)
+                        && told != null
+                        && !member.closing
+                        && !isSuperseded();
                 if (ready) {
                     takeKey(key);
                     dismissed = false;
@@ -604,7 +621,14 @@ public final class RatisQuorum implements MetadataQuorum {
         try {
             String key = PeerNote.decode(request).sender();
             inMaintenance(() -> {
-                if (started && !config.fixed() && !member.closing && key.equals(member.selfId.toString())) {
+                // The survivor of a recovery has its old key, which the old voters may remove.
+                boolean leadsRecovered = state().leading()
+                        && !applied.image().history().recovery().isNone();
+                if (started
+                        && !config.fixed()
+                        && !member.closing
+                        && !leadsRecovered
+                        && key.equals(member.selfId.toString())) {
                     dismissed = true;
                     invited = false;
                     retire();
@@ -809,7 +833,7 @@ public final class RatisQuorum implements MetadataQuorum {
     /// On the watching thread.
     private void watch() {
         long now = time.nanoseconds();
-        quorumWatch.observe(reads.hasLeader(), admission.isWaiting(), state().voters(), now);
+        quorumWatch.observe(reads.hasLeader(), admission.isWaiting() || isSuperseded(), state().voters(), now);
         handOverWhatHangs();
         GuardedServer current = member.serving;
         RaftLog log = member.log();

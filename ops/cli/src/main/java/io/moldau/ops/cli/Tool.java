@@ -72,7 +72,8 @@ public final class Tool {
                 .addSubcommand(new QuorumRemoveCommand(context))
                 .addSubcommand(new QuorumReplaceCommand(context))
                 .addSubcommand(new QuorumOrderCommand.Found(context))
-                .addSubcommand(new QuorumOrderCommand.Resume(context));
+                .addSubcommand(new QuorumOrderCommand.Resume(context))
+                .addSubcommand(new QuorumRecoverCommand(context));
         var topics = new CommandLine(new TopicsCommand())
                 .addSubcommand(new TopicsCommand.Listing(context))
                 .addSubcommand(new TopicsCommand.Describe(context))

@@ -46,7 +46,8 @@ public final class Diagnosis {
 
     /// @param quorum null if nobody could tell
     public static List<Finding> quorum(@Nullable QuorumReport quorum) {
-        String look = "'moldau quorum status --bootstrap-controller HOST:PORT' shows which are running.";
+        String look =
+                "'moldau quorum status --bootstrap-controller HOST:PORT' shows which are running. If a majority is lost for good, see 'moldau quorum recover --help'.";
         if (quorum == null) {
             return List.of(Finding.problem(
                     "The metadata quorum does not respond: topics, settings and leaders cannot change.",

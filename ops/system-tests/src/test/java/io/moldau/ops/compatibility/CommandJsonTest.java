@@ -53,6 +53,7 @@ class CommandJsonTest {
             access();
             ask("brokers", "");
             ask("quorum status", "");
+            ask("quorum recover", "--finish");
             ask("upgrade status", "");
             ask("upgrade finalize", "");
             ask("explain broker", "1");
@@ -63,6 +64,7 @@ class CommandJsonTest {
                     "--records " + node.node().config().logDirs().getFirst().resolve("orders-0"));
             ask("topics delete", "orders");
         }
+        run("quorum recover", "--data " + data + " --confirm");
         run("explain error", "NOT_ENOUGH_REPLICAS");
         run("check-config", "-o num.partitions=3");
 

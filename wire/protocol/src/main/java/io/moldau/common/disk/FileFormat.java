@@ -19,6 +19,8 @@ public enum FileFormat {
     METADATA_POSITION("moldau-metadata-position(\\.old)?", 1, 1),
     /// Written from level 2 on.
     CONTROLLERS("moldau-controllers", 1, 1),
+    /// Written from level 2 on.
+    METADATA_COPY("moldau-metadata-copy(\\.before-recovery)?", 1),
     LOG_MOVES("moldau-moves", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
@@ -38,7 +40,10 @@ public enum FileFormat {
     /// Ratis' formats.
     RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
     /// Files whose content is never read.
-    MARKER("\\.lock|\\.moldau-reserve(-last)?|(recovering|founder)\\.mark|(found|resume|stop)\\.order", 0, 0);
+    MARKER(
+            "\\.lock|\\.moldau-reserve(-last)?|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order",
+            0,
+            0);
 
     private static final String TEMPORARY = ".tmp";
 

@@ -35,7 +35,11 @@ public enum Hazard {
     /// The controller cannot connect to a broker that sends heartbeats.
     BROKER_LISTENER_UNREACHABLE(false),
     /// The metadata holds a setting whose value this node cannot read.
-    UNREADABLE_SETTING(false);
+    UNREADABLE_SETTING(false),
+    /// The quorum was recovered, and no operator has finished the recovery.
+    RECOVERY_UNFINISHED(false),
+    /// This controller's log belongs to a quorum that a recovery has replaced.
+    CONTROLLER_SUPERSEDED(true);
 
     /// A node describes each raised hazard as a read-only broker setting, `moldau.hazard.KIND.N`, so that a client
     /// finds the hazards of all brokers without knowing their admin listeners.

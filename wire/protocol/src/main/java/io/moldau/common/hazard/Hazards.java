@@ -76,6 +76,7 @@ public final class Hazards {
                         Hazard.QUORUM_NOT_FOUNDED,
                         Hazard.VOTER_RECOVERING,
                         Hazard.NO_QUORUM,
+                        Hazard.CONTROLLER_SUPERSEDED,
                         Hazard.VOTERS_MISMATCH)
                 .anyMatch(kind -> count(kind) > 0);
     }

@@ -1,0 +1,165 @@
+package io.moldau.ops.safety;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.moldau.broker.TestNode;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.metadata.recovery.MetadataCopyFormat;
+import io.moldau.ops.chaos.cluster.Volumes;
+import io.moldau.ops.cli.Tool;
+import io.moldau.testing.Await;
+import io.moldau.testing.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `moldau quorum recover` on nodes in this process. [QuorumRecoveryIT] has replicas, load and real processes.
+class QuorumRecoveryTest {
+    private final Map<Integer, String> controllers =
+            Map.of(1, "127.0.0.1:" + FreePorts.next(), 2, "127.0.0.1:" + FreePorts.next());
+
+    @TempDir
+    private Path folder;
+
+    private record Ran(int status, String output) {}
+
+    @Test
+    void aRunningBrokerContinuesFromItsCopyAndTheOldVoterIsFenced() throws Exception {
+        Path lost = folder.resolve("lost");
+        Path stale = Files.createDirectory(folder.resolve("stale"));
+        Path fresh = Files.createDirectory(folder.resolve("fresh"));
+        Path brokerData = folder.resolve("broker");
+        Path copy = brokerData.resolve(MetadataCopyFormat.FILE_NAME);
+        String recover = "quorum recover --data " + fresh + " --node-id 2 --from " + stale;
+        TestNode first = controller(1, lost);
+        try (TestNode broker = broker(brokerData);
+                var producer = TextClients.producer(broker.bootstrapServers(), Map.of())) {
+            String cluster = " -b " + broker.bootstrapServers();
+            try (first) {
+                Await.whileTrue(() -> !Files.exists(copy));
+                Volumes.copy(lost, stale);
+                succeed("topics create young" + cluster);
+                succeed("topics create doomed" + cluster);
+                producer.send(new ProducerRecord<>("doomed", 0, "k", "kept")).get();
+                producer.send(new ProducerRecord<>("young", 0, "k", "before")).get();
+                assertRefused("quorum recover --data " + lost, "is in use");
+                assertRefused(recover + " --confirm", "A majority of the controllers responds");
+            }
+            assertThat(Files.getPosixFilePermissions(copy)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+            assertRefused(recover + " --confirm", "copies of the brokers [9] are missing");
+            assertThat(succeed(recover + " " + copy)).contains("Nothing was changed", "valid again");
+            assertThat(fresh).isEmptyDirectory();
+            assertTailCounts(lost, fresh);
+            // The second run replaces the first one, which lacked the topic.
+            succeed(recover + " --without-copies --confirm");
+            // As an interruption leaves it.
+            Files.createDirectories(fresh.resolve("__cluster_metadata.new/raft"));
+            JsonNode result = new ObjectMapper().readTree(succeed(recover + " " + copy + " --confirm --json"));
+            assertThat(result.get("sources"))
+                    .filteredOn(source -> source.get("used").asBoolean())
+                    .extracting(source -> source.get("kind").asText())
+                    .containsExactly("broker");
+            assertThat(Path.of(result.get("keptDirectory").asText())).isNotEmptyDirectory();
+
+            try (TestNode _ = controller(2, fresh)) {
+                Await.whileTrue(() -> !raises(broker, Hazard.RECOVERY_UNFINISHED));
+                try (TestNode old = controller(1, lost)) {
+                    Await.whileTrue(() -> !raises(old, Hazard.CONTROLLER_SUPERSEDED));
+                    producer.send(new ProducerRecord<>("young", 0, "k", "after"))
+                            .get();
+                    assertThat(retentionMs(broker)).isEqualTo(-1);
+                    succeed("topics delete doomed" + cluster);
+                    Await.whileTrue(() -> !raises(broker, Hazard.STRAY_LOGS));
+
+                    succeed("quorum recover --finish" + cluster);
+                    Await.whileTrue(() -> raises(broker, Hazard.RECOVERY_UNFINISHED) || retentionMs(broker) < 0);
+                }
+                assertThat(TextClients.read(broker.bootstrapServers(), new TopicPartition("young", 0), 0))
+                        .containsExactly("k=before", "k=after");
+                assertThat(brokerData.resolve(MetadataCopyFormat.KEPT_FILE_NAME))
+                        .exists();
+                broker.node().stop();
+            }
+        } finally {
+            first.close();
+        }
+    }
+
+    /// Without its commit mark no entry of the log is known to be committed.
+    private void assertTailCounts(Path log, Path target) throws IOException {
+        Path unmarked = Files.createDirectory(folder.resolve("unmarked"));
+        Volumes.copy(log, unmarked);
+        Files.delete(unmarked.resolve("__cluster_metadata/commit.mark"));
+        String printed = succeed(
+                "quorum recover --data " + target + " --node-id 2 --from " + unmarked + " " + folder.resolve("broker"));
+        assertThat(printed).contains("not known to be committed", "Known to be missing: none");
+    }
+
+    private static long retentionMs(TestNode broker) {
+        return Objects.requireNonNull(broker.node().logDirs().get(new io.moldau.common.TopicPartition("young", 0)))
+                .config()
+                .retentionMs();
+    }
+
+    private TestNode controller(int id, Path data) throws InterruptedException {
+        return TestNode.start(
+                data,
+                "node.id",
+                Integer.toString(id),
+                "process.roles",
+                "controller",
+                "listeners",
+                "CONTROLLER://" + controllers.get(id));
+    }
+
+    private TestNode broker(Path data) throws InterruptedException {
+        return TestNode.start(
+                data,
+                "node.id",
+                "9",
+                "process.roles",
+                "broker",
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "broker.heartbeat.interval.ms",
+                "200",
+                "controller.quorum.bootstrap.servers",
+                String.join(",", controllers.values()));
+    }
+
+    private static boolean raises(TestNode node, Hazard kind) {
+        return node.hazards().count(kind) > 0;
+    }
+
+    private static String succeed(String line) {
+        Ran ran = run(line);
+        assertThat(ran.status()).as(ran.output()).isZero();
+        return ran.output();
+    }
+
+    private static void assertRefused(String line, String cause) {
+        Ran ran = run(line);
+        assertThat(ran.output()).contains(cause);
+        assertThat(ran.status()).isEqualTo(1);
+    }
+
+    private static Ran run(String line) {
+        var output = new StringWriter();
+        var writer = new PrintWriter(output, true);
+        int status = Tool.run(InputStream.nullInputStream(), writer, writer, line.split(" ", -1));
+        return new Ran(status, output.toString());
+    }
+}
