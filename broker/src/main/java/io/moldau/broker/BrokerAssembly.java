@@ -17,6 +17,7 @@ import io.moldau.broker.component.coordinators.GroupComponent;
 import io.moldau.broker.component.coordinators.ShareStateComponent;
 import io.moldau.broker.component.coordinators.TransactionComponent;
 import io.moldau.broker.component.data.DataComponent;
+import io.moldau.broker.component.load.LoadComponent;
 import io.moldau.broker.component.maintenance.MaintenanceComponent;
 import io.moldau.broker.component.replicas.ReplicaComponent;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
@@ -100,6 +101,7 @@ public final class BrokerAssembly {
                 new AdminComponent(node, base.admin(), logs, coordinators.topics(), replicas.hungUp(), certificates),
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
+                new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new MaintenanceComponent(node, logs));
 
         this.view = new NodeView.Broker(

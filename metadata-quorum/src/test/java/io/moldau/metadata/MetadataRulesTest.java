@@ -22,6 +22,7 @@ class MetadataRulesTest {
         "io.moldau.metadata.image.snapshot",
         "io.moldau.metadata.partition",
         "io.moldau.metadata.controller.op",
+        "io.moldau.metadata.balance",
     };
 
     @ArchTest
@@ -43,6 +44,7 @@ class MetadataRulesTest {
                             "io.moldau.metadata.image.snapshot",
                             "io.moldau.metadata.partition",
                             "io.moldau.metadata.controller..",
+                            "io.moldau.metadata.balance",
                             "io.moldau.metadata.quota",
                             "io.moldau.metadata.security",
                             "io.moldau.metadata.record",

@@ -1,6 +1,7 @@
 package io.moldau.broker.access;
 
 import io.moldau.broker.audit.AuditTrail;
+import io.moldau.metadata.balance.BalanceGauges;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.controller.MetadataChange;
@@ -46,6 +47,11 @@ record AuditedController(AuditTrail trail, ControllerMetrics others) implements 
     @Override
     public void leadersLeftFullDirectories(int partitions) {
         others.leadersLeftFullDirectories(partitions);
+    }
+
+    @Override
+    public void balancer(BalanceGauges gauges) {
+        others.balancer(gauges);
     }
 
     @Override

@@ -31,7 +31,8 @@ public final class BrokerConfigKeys {
             new Area("TLS", TlsKeys.ALL),
             new Area("Observation", ObservationKeys.ALL),
             new Area("Tiered storage", TieredStorageKeys.ALL),
-            new Area("Moldau's own", MoldauKeys.ALL));
+            new Area("Moldau's own", MoldauKeys.ALL),
+            new Area("Balancer", BalanceKeys.ALL));
 
     public static final ConfigKey<Long> LEADER_REPLICATION_THROTTLED_RATE = ConfigKey.of(
                     "leader.replication.throttled.rate", ConfigType.longAtLeast(0))

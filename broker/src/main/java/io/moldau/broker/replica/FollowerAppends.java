@@ -39,6 +39,9 @@ final class FollowerAppends {
     /// since.
     private int fetchedFrom = -1;
 
+    /// Whether the balancer is adding this replica, and it is not in sync yet.
+    private volatile boolean balancing;
+
     /// Where the log ended when this process found it.
     private final long endAtStart;
 
@@ -46,6 +49,14 @@ final class FollowerAppends {
         this.partition = partition;
         this.log = partition.log();
         this.endAtStart = log.view().logEndOffset();
+    }
+
+    /// Inside the mailbox.
+    void onRegistration(PartitionRegistration registration) {
+        int localId = partition.services.localId();
+        balancing = registration.isBalancing()
+                && registration.addingReplicas().contains(localId)
+                && !registration.isr().contains(localId);
     }
 
     /// Inside the mailbox: this node begins to lead.
@@ -73,7 +84,7 @@ final class FollowerAppends {
             long leaderHighWatermark,
             FollowerCallback callback) {
         if (isThrottledFollower()) {
-            partition.services.replication().followerThrottle().record(records.sizeInBytes());
+            throttle().record(records.sizeInBytes());
         }
         records.retain();
         Runnable step = () -> {
@@ -116,19 +127,25 @@ final class FollowerAppends {
     }
 
     boolean isFetchThrottled() {
-        return isThrottledFollower()
-                && partition.services.replication().followerThrottle().isExceeded();
+        return isThrottledFollower() && throttle().isExceeded();
     }
 
     long throttleOpensNanos() {
-        return partition.services.replication().followerThrottle().openNanos();
+        return throttle().openNanos();
+    }
+
+    private ReplicationThrottle throttle() {
+        return balancing
+                ? partition.services.balanceThrottle()
+                : partition.services.replication().followerThrottle();
     }
 
     private boolean isThrottledFollower() {
-        return partition
-                .settings()
-                .throttledFollowers()
-                .contains(partition.topicPartition().partition());
+        return balancing
+                || partition
+                        .settings()
+                        .throttledFollowers()
+                        .contains(partition.topicPartition().partition());
     }
 
     /// Inside the mailbox.

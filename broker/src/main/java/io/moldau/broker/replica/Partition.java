@@ -50,6 +50,7 @@ public final class Partition {
     ///
     /// @param onStorageFailure told when the disk under a partition's log failed
     /// @param withoutReplica producers that came before this node had the partition they wanted
+    /// @param balanceThrottle of what is fetched for replicas that the balancer is adding
     record Services(
             int localId,
             Time time,
@@ -58,7 +59,8 @@ public final class Partition {
             Consumer<StorageException> onStorageFailure,
             Replication replication,
             ReplicaMetrics metrics,
-            RefusedProducers withoutReplica) {}
+            RefusedProducers withoutReplica,
+            ReplicationThrottle balanceThrottle) {}
 
     private static final PartitionWatcher[] NO_WATCHERS = {};
 
@@ -90,6 +92,9 @@ public final class Partition {
     private volatile Leadership leadership = Leadership.unknown();
 
     private volatile boolean retired;
+
+    /// Owned by the mailbox: the most that `min.insync.replicas` can ask for.
+    private int countedReplicas = Integer.MAX_VALUE;
 
     Partition(TopicIdPartition id, PartitionLog log, TopicSettings settings, Services services) {
         this.id = id;
@@ -198,13 +203,15 @@ public final class Partition {
                 return;
             }
             settings = topicSettings;
+            countedReplicas =
+                    registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
             flushes.flushIfDue();
             long now = services.time().nanoseconds();
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
                     && epoch == registration.leaderEpoch()) {
                 raise(state.onRegistration(
                         registration.partitionEpoch(), registration.replicas(), registration.isr(), now));
-                raise(state.onMinInsyncReplicas(topicSettings.minInsyncReplicas()));
+                raise(state.onMinInsyncReplicas(minInsyncReplicas()));
                 raise(state.onDurable(flushes.durableEnd()));
                 isr.proposeExpansion(state);
             } else {
@@ -216,7 +223,7 @@ public final class Partition {
                         registration.partitionEpoch(),
                         registration.replicas(),
                         registration.isr(),
-                        topicSettings.minInsyncReplicas(),
+                        minInsyncReplicas(),
                         log.view().logEndOffset(),
                         flushes.durableEnd(),
                         highWatermark,
@@ -234,6 +241,10 @@ public final class Partition {
         });
     }
 
+    private int minInsyncReplicas() {
+        return Math.min(settings.minInsyncReplicas(), countedReplicas);
+    }
+
     /// Another node leads, or nobody.
     void becomeFollower(PartitionRegistration registration, TopicSettings topicSettings) {
         mailbox.submit(() -> {
@@ -241,6 +252,7 @@ public final class Partition {
                 return;
             }
             settings = topicSettings;
+            followerAppends.onRegistration(registration);
             if (role instanceof Role.Follower(int epoch, int leader)
                     && epoch == registration.leaderEpoch()
                     && leader == registration.leader()) {
@@ -275,7 +287,7 @@ public final class Partition {
             settings = topicSettings;
             log.updateConfig(topicSettings.log());
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
-                raise(state.onMinInsyncReplicas(topicSettings.minInsyncReplicas()), true);
+                raise(state.onMinInsyncReplicas(minInsyncReplicas()), true);
                 raise(state.onDurable(flushes.durableEnd()), true);
             }
             flushes.forceIfWanted();

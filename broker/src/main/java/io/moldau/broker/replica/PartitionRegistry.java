@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Map<Path, Uuid> directoryIds;
     private final Supplier<MetadataImage> image;
     private final Partition.Services services;
+    private final ProduceLatency produceLatency;
     private volatile LogRemovals removals;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
@@ -105,8 +107,18 @@ public final class PartitionRegistry implements AutoCloseable {
         this.logs = logs;
         this.directoryIds = Map.copyOf(directoryIds);
         this.image = image;
+        this.produceLatency = new ProduceLatency(time);
         this.services = new Partition.Services(
-                localId, time, tails, faults, this::storageFailed, replication, metrics, new RefusedProducers());
+                localId,
+                time,
+                tails,
+                faults,
+                this::storageFailed,
+                replication,
+                metrics,
+                new RefusedProducers(),
+                // Short samples, so that a copy is spread over each second.
+                new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)));
         this.removals = new LogRemovals(Runnable::run, faults);
         logs.onOffline(this::directoryFailed);
     }
@@ -115,6 +127,15 @@ public final class PartitionRegistry implements AutoCloseable {
     /// To be called before any metadata is published.
     public void removeLogsOn(Executor background) {
         removals = new LogRemovals(background, services.faults());
+    }
+
+    /// Limits what is fetched for replicas that the balancer is adding.
+    public ReplicationThrottle balanceThrottle() {
+        return services.balanceThrottle();
+    }
+
+    public ProduceLatency produceLatency() {
+        return produceLatency;
     }
 
     /// The node's clock.

@@ -2,6 +2,7 @@ package io.moldau.broker.settings;
 
 import com.google.protobuf.ByteString;
 import io.moldau.broker.config.AddressLimits;
+import io.moldau.broker.config.BalanceKeys;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupKeys;
@@ -244,8 +245,8 @@ public class BrokerSettings {
                 0,
                 new ControllerSettings.LeaderBalance(
                         config.get(TopicDefaultKeys.AUTO_LEADER_REBALANCE_ENABLE),
-                        TimeUnit.SECONDS.toMillis(
-                                config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS))),
+                        TimeUnit.SECONDS.toMillis(config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
+                        BalanceKeys.settings(config)),
                 config.interBrokerListener(),
                 Map.of(
                         FeaturesImage.METADATA_VERSION,

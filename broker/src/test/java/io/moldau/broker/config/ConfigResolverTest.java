@@ -83,7 +83,7 @@ class ConfigResolverTest {
     @Test
     void describingABrokerNamesEveryKeyButTheHiddenOnes() {
         var described = resolver(Map.of("num.partitions", "4")).describeBroker(ConfigurationsImage.EMPTY);
-        assertThat(described).hasSize(350 + MoldauKeys.ALL.size() + AuthorizerKeys.ALL.size());
+        assertThat(described).hasSize(350 + MoldauKeys.ALL.size() + BalanceKeys.ALL.size() + AuthorizerKeys.ALL.size());
         var partitions = find(described, "num.partitions");
         assertThat(partitions.value()).isEqualTo("4");
         assertThat(partitions.readOnly()).isTrue();

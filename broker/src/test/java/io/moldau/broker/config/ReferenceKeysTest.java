@@ -70,7 +70,8 @@ class ReferenceKeysTest {
                 })
                 .toList();
         List<String> ours = BrokerConfigKeys.AREAS.stream()
-                .filter(area -> area.keys() != MoldauKeys.ALL && area.keys() != AuthorizerKeys.ALL)
+                .filter(area -> !List.of(MoldauKeys.ALL, BalanceKeys.ALL, AuthorizerKeys.ALL)
+                        .contains(area.keys()))
                 .flatMap(area -> area.keys().stream())
                 .map(known -> line(known) + " " + known.update().text())
                 .toList();

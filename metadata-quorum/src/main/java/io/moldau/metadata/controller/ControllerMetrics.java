@@ -1,5 +1,7 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.metadata.balance.BalanceGauges;
+
 /// Events of the active controller worth counting. Called on its thread.
 public interface ControllerMetrics {
 
@@ -25,6 +27,9 @@ public interface ControllerMetrics {
 
     /// Leaderships were moved away from log directories whose disk is full.
     default void leadersLeftFullDirectories(int partitions) {}
+
+    /// The state of the balancer, at each tick from level 2 on.
+    default void balancer(BalanceGauges gauges) {}
 
     /// Whether [#changed] is to be called.
     default boolean hearsChanges() {

@@ -12,6 +12,7 @@ import io.moldau.metadata.controller.op.AlterPartitionReassignments;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.AlterScramCredentials;
 import io.moldau.metadata.controller.op.AssignReplicasToDirs;
+import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.controller.op.CreateAcls;
@@ -21,6 +22,7 @@ import io.moldau.metadata.controller.op.DeleteAcls;
 import io.moldau.metadata.controller.op.DeleteTopics;
 import io.moldau.metadata.controller.op.ElectLeaders;
 import io.moldau.metadata.controller.op.ListPartitionReassignments;
+import io.moldau.metadata.controller.op.ManualPlacements;
 import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
@@ -29,6 +31,7 @@ import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
+import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
 import io.moldau.wire.message.AlterUserScramCredentialsRequestData;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.ControllerRegistrationRequestData;
@@ -93,7 +96,7 @@ public final class ControllerOperations {
             growing(
                     "alterPartitionReassignments",
                     AlterPartitionReassignmentsRequestData.class,
-                    p -> plain(new AlterPartitionReassignments(p.settings())::plan)),
+                    ControllerOperations::reassign),
             row(
                     "listPartitionReassignments",
                     ListPartitionReassignmentsRequestData.class,
@@ -135,6 +138,13 @@ public final class ControllerOperations {
             row(RegisterBroker.CALL, p -> p.liveness().registration()),
             row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),
             row(SilenceReports.CALL, p -> p.liveness().silence()),
+            row(BalanceCalls.LOAD_REPORT, p -> p.balance().loadReport()),
+            operator(
+                    BalanceCalls.STATUS, AclOperation.DESCRIBE, p -> p.balance().status()),
+            operator(
+                    BalanceCalls.DRAIN_STATUS,
+                    AclOperation.DESCRIBE,
+                    p -> p.balance().drainStatus()),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 
@@ -240,8 +250,11 @@ public final class ControllerOperations {
             ControllerParts p) {
         var create =
                 new CreateTopics(p.settings(), new StripedReplicaPlacer(), p.validator(), p.describer(), p.random());
-        return (image, context, request) ->
-                create.plan(image, request, p.quota(image, context, CreateTopics.STRICT_QUOTA_VERSION));
+        return (image, context, request) -> ManualPlacements.mark(
+                image,
+                request,
+                create.plan(image, request, p.quota(image, context, CreateTopics.STRICT_QUOTA_VERSION)),
+                p.time().milliseconds());
     }
 
     private static ControllerOperation<DeleteTopicsRequestData, DeleteTopicsResponseData> deleteTopics(
@@ -254,8 +267,18 @@ public final class ControllerOperations {
     private static ControllerOperation<CreatePartitionsRequestData, CreatePartitionsResponseData> createPartitions(
             ControllerParts p) {
         var create = new CreatePartitions(new StripedReplicaPlacer(), p.random());
-        return (image, context, request) ->
-                create.plan(image, request, p.quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION));
+        return (image, context, request) -> ManualPlacements.mark(
+                image,
+                request,
+                create.plan(image, request, p.quota(image, context, CreatePartitions.STRICT_QUOTA_VERSION)),
+                p.time().milliseconds());
+    }
+
+    private static ControllerOperation<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData>
+            reassign(ControllerParts p) {
+        var reassign = new AlterPartitionReassignments(p.settings());
+        return (image, _, request) -> ManualPlacements.markReassigned(
+                image, reassign.plan(image, request), p.time().milliseconds());
     }
 
     private static ControllerOperation<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> createToken(

@@ -21,6 +21,7 @@ record ControllerParts(
         MetadataAdmission admission,
         MutationQuotas mutationQuotas,
         ReplicaReports reports,
+        BalanceService balance,
         BrokerLiveness liveness) {
 
     /// What the client may still create and delete.

@@ -2,6 +2,7 @@ package io.moldau.metadata.controller;
 
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.image.FeaturesImage;
 import io.moldau.metadata.record.UserScramCredentialRecord;
 import java.util.List;
@@ -132,11 +133,17 @@ public record ControllerSettings(
         public static final MutationWindow DEFAULTS = new MutationWindow(11, 1);
     }
 
-    /// The timed return of leaderships to preferred replicas.
+    /// The timed return of leaderships to preferred replicas, and the balancer.
     ///
     /// @param enabled `auto.leader.rebalance.enable`
     /// @param checkIntervalMs `leader.imbalance.check.interval.seconds`, in milliseconds
-    public record LeaderBalance(boolean enabled, long checkIntervalMs) {}
+    /// @param balancer the `moldau.balance.*` settings of this node
+    public record LeaderBalance(boolean enabled, long checkIntervalMs, BalanceSettings balancer) {
+
+        public LeaderBalance(boolean enabled, long checkIntervalMs) {
+            this(enabled, checkIntervalMs, BalanceSettings.DEFAULTS);
+        }
+    }
 
     public static final ControllerSettings DEFAULTS = new ControllerSettings(
             1,

@@ -150,6 +150,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
                         settings.mutationQuota().samples(),
                         settings.mutationQuota().sampleSeconds()),
                 new ReplicaReports(),
+                new BalanceService(settings, queue, loop, time, metrics),
                 new BrokerLiveness(nodeId, settings, queue, quorum, loop, time, metrics, probe, hazards));
         this.operations = new ControllerOperations(parts);
         this.tasks = new ControllerTasks(parts, queue);
@@ -282,6 +283,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         long now = parts.time().nanoseconds();
         queue.open(readyEpoch, image, firstRecords(image), this::opened);
         tasks.activated(now);
+        parts.balance().activated();
         tick = loop.schedule(now + TICK_NANOS, this::tick);
         parts.liveness().activated(now);
     }
@@ -324,6 +326,7 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         }
         parts.liveness().deactivated();
         parts.reports().clear();
+        parts.balance().deactivated();
         queue.close();
         parts.metrics().deactivated();
     }
@@ -337,6 +340,9 @@ public final class QuorumController implements Controller, QuorumListener, AutoC
         parts.liveness().tick(now);
         queue.failOverdue(now);
         tasks.tick(now);
+        if (active) {
+            parts.balance().tick();
+        }
         tick = loop.schedule(now + TICK_NANOS, this::tick);
     }
 

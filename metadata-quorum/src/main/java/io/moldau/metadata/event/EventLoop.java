@@ -22,6 +22,12 @@ public interface EventLoop extends Executor, AutoCloseable {
     /// Runs the task at the deadline or soon after.
     Timer schedule(long deadlineNanos, Runnable task);
 
+    /// Runs long computations one after the other without holding up this loop's tasks. A loop without a thread
+    /// of its own runs them itself, so that a simulation stays deterministic.
+    default Executor worker() {
+        return this;
+    }
+
     /// Takes no further task, runs those that wait, drops timers. Returns when all is done, unless called by a task.
     @Override
     void close();

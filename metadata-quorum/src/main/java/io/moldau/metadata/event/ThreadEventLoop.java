@@ -2,10 +2,15 @@ package io.moldau.metadata.event;
 
 import io.moldau.common.FaultHandler;
 import io.moldau.common.time.Time;
+import io.moldau.common.time.Timer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,6 +43,10 @@ public final class ThreadEventLoop implements EventLoop {
     private final Time time;
     private final FaultHandler faults;
     private final Thread thread;
+
+    /// Has a thread only while it has work.
+    private final ExecutorService worker;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     // Under the lock:
@@ -50,6 +59,13 @@ public final class ThreadEventLoop implements EventLoop {
     public ThreadEventLoop(String name, Time time, FaultHandler faults) {
         this.time = time;
         this.faults = faults;
+        this.worker = new ThreadPoolExecutor(
+                0,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().name(name + "-worker").daemon(true).factory());
         this.thread = new Thread(this::run, name);
         this.thread.setDaemon(true);
         this.thread.start();
@@ -85,6 +101,11 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     @Override
+    public Executor worker() {
+        return worker;
+    }
+
+    @Override
     public void close() {
         lock.lock();
         try {
@@ -107,6 +128,7 @@ public final class ThreadEventLoop implements EventLoop {
                 Thread.currentThread().interrupt();
             }
         }
+        worker.shutdown();
     }
 
     private void run() {

@@ -6,7 +6,9 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /// The finalized feature levels (KIP-584).
-public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
+///
+/// @param balancesByDefault whether the cluster was founded at a level that has the balancer
+public record FeaturesImage(PSortedMap<String, Short> finalizedLevels, boolean balancesByDefault) {
 
     public static final String METADATA_VERSION = "metadata.version";
 
@@ -27,6 +29,10 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
     public static final String STREAMS_VERSION = "streams.version";
 
     public static final FeaturesImage EMPTY = new FeaturesImage(TreePMap.empty());
+
+    public FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
+        this(finalizedLevels, false);
+    }
 
     /// The level of a feature, 0 when it is off.
     public short level(String feature) {
@@ -62,6 +68,7 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels) {
         return new FeaturesImage(
                 record.getLevel() == 0
                         ? finalizedLevels.minus(record.getName())
-                        : finalizedLevels.plus(record.getName(), (short) record.getLevel()));
+                        : finalizedLevels.plus(record.getName(), (short) record.getLevel()),
+                balancesByDefault);
     }
 }

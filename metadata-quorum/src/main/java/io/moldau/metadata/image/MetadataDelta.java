@@ -114,6 +114,7 @@ public final class MetadataDelta {
             case UNREGISTER_BROKER -> cluster = cluster.with(record.getUnregisterBroker());
             case BROKER_MODE -> cluster = cluster.with(record.getBrokerMode());
             case BROKER_REGISTRATION_CHANGE -> cluster = cluster.with(record.getBrokerRegistrationChange());
+            case BALANCE_DEFAULT -> features = new FeaturesImage(features.finalizedLevels(), true);
             case TOPIC -> topics.replay(record.getTopic());
             case PARTITION -> topics.replay(record.getPartition());
             case PARTITION_CHANGE -> topics.replay(record.getPartitionChange());

@@ -214,7 +214,8 @@ public final class PartitionChange {
 
     /// Who left the ISR while it was too small for the high watermark to move, and so has every committed record.
     private List<Integer> eligibleLeaders() {
-        if (!rules.eligibleLeaders() || isr.size() >= rules.minIsr(replicas.size())) {
+        if (!rules.eligibleLeaders()
+                || isr.size() >= rules.minIsr(partition.placed().countedReplicas(replicas, adding))) {
             return List.of();
         }
         var eligible = new ArrayList<Integer>(replicas.size());

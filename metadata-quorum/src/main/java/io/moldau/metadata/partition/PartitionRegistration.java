@@ -19,6 +19,7 @@ import java.util.List;
 /// @param leader a broker id or [#NO_LEADER]
 /// @param leaderEpoch rises with every election, even of the same leader
 /// @param partitionEpoch rises with every change; guards AlterPartition
+/// @param placed who chose the replicas
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -30,7 +31,36 @@ public record PartitionRegistration(
         int leader,
         LeaderRecoveryState leaderRecoveryState,
         int leaderEpoch,
-        int partitionEpoch) {
+        int partitionEpoch,
+        Placed placed) {
+
+    /// As placed at its creation.
+    public PartitionRegistration(
+            List<Integer> replicas,
+            List<Uuid> directories,
+            List<Integer> isr,
+            List<Integer> removingReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            LeaderRecoveryState leaderRecoveryState,
+            int leaderEpoch,
+            int partitionEpoch) {
+        this(
+                replicas,
+                directories,
+                isr,
+                removingReplicas,
+                addingReplicas,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderRecoveryState,
+                leaderEpoch,
+                partitionEpoch,
+                Placed.AT_CREATION);
+    }
 
     public static final int NO_LEADER = -1;
 
@@ -50,7 +80,8 @@ public record PartitionRegistration(
                 record.getLeader(),
                 LeaderRecoveryState.of(record.getLeaderRecoveryState()),
                 record.getLeaderEpoch(),
-                record.getPartitionEpoch());
+                record.getPartitionEpoch(),
+                record.hasPlaced() ? Placed.from(record.getPlaced()) : Placed.AT_CREATION);
     }
 
     /// The registration after a change.
@@ -75,11 +106,12 @@ public record PartitionRegistration(
                         ? LeaderRecoveryState.of(change.getLeaderRecoveryState())
                         : leaderRecoveryState,
                 change.hasLeader() ? leaderEpoch + 1 : leaderEpoch,
-                partitionEpoch + 1);
+                partitionEpoch + 1,
+                change.hasPlaced() ? Placed.from(change.getPlaced()) : placed);
     }
 
     public PartitionRecord toRecord(Id topicId, int partitionId) {
-        return PartitionRecord.newBuilder()
+        PartitionRecord.Builder record = PartitionRecord.newBuilder()
                 .setTopicId(topicId)
                 .setPartitionId(partitionId)
                 .addAllReplicas(replicas)
@@ -92,8 +124,8 @@ public record PartitionRegistration(
                 .setLeader(leader)
                 .setLeaderRecoveryState(leaderRecoveryState.toRecord())
                 .setLeaderEpoch(leaderEpoch)
-                .setPartitionEpoch(partitionEpoch)
-                .build();
+                .setPartitionEpoch(partitionEpoch);
+        return (placed.equals(Placed.AT_CREATION) ? record : record.setPlaced(placed.toRecord())).build();
     }
 
     public boolean hasLeader() {
@@ -113,6 +145,25 @@ public record PartitionRegistration(
 
     public boolean isReassigning() {
         return !removingReplicas.isEmpty() || !addingReplicas.isEmpty();
+    }
+
+    /// Whether the balancer started the reassignment that is running.
+    public boolean isBalancing() {
+        return isReassigning() && placed.byBalancer();
+    }
+
+    /// The replicas when the running reassignment has ended.
+    public List<Integer> targetReplicas() {
+        return removingReplicas.isEmpty()
+                ? replicas
+                : replicas.stream().filter(id -> !removingReplicas.contains(id)).toList();
+    }
+
+    /// The replicas before the running reassignment began.
+    public List<Integer> originalReplicas() {
+        return addingReplicas.isEmpty()
+                ? replicas
+                : replicas.stream().filter(id -> !addingReplicas.contains(id)).toList();
     }
 
     private static List<Integer> ints(List<Integer> list) {

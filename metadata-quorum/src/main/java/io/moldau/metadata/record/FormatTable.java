@@ -167,6 +167,40 @@ final class FormatTable {
             row(LEVEL_2, "AlterRecoveryResponse", "unfinished waiting_partitions absent_brokers"),
 
             // Level 2: the balancer
+            row(LEVEL_2, "MetadataRecord", "balance_default"),
+            row(LEVEL_2, "BalanceDefaultRecord", ""),
+            row(LEVEL_2, "PartitionRecord", "placed"),
+            row(LEVEL_2, "PartitionChangeRecord", "placed"),
+            row(LEVEL_2, "PlacedRecord", "cause time_ms"),
+            row(LEVEL_2, "PlacedRecord.Cause", "CREATION MANUAL DRAIN RACKS DISK LEADERS BYTES THROUGHPUT"),
+            row(LEVEL_2, "TopicLoad", "topic_id partitions bytes bytes_per_second"),
+            row(
+                    LEVEL_2,
+                    "LoadReportRequest",
+                    "broker_id broker_epoch disk_total_bytes disk_free_bytes disk_latency_micros"
+                            + " produce_latency_micros topics copies seen"),
+            row(LEVEL_2, "LoadReportResponse", "copy_bytes_per_second next_report_ms probe_disk lacks_probe"),
+            row(LEVEL_2, "MoveStatus", "topic partition from to goal reason bytes copied_bytes started_ms"),
+            row(LEVEL_2, "DrainBlocker", "broker_id kind reason replicas partitions"),
+            row(
+                    LEVEL_2,
+                    "BrokerLoad",
+                    "broker_id rack state slow leaders replicas bytes write_bytes_per_second"
+                            + " leader_bytes_per_second reporting disk_total_bytes disk_free_bytes"
+                            + " disk_latency_micros produce_latency_micros"),
+            row(LEVEL_2, "BalanceStatusRequest", "fresh_plan max_moves"),
+            row(
+                    LEVEL_2,
+                    "BalanceStatusResponse",
+                    "mode state paused_reason brokers running_moves running_count running_bytes_left planned_moves"
+                            + " planned_count planned_bytes blockers throttle_bytes_per_second max_bytes_per_second"
+                            + " completed_count completed_bytes cancelled_count held_partitions"),
+            row(LEVEL_2, "DrainStatusRequest", "broker_id"),
+            row(
+                    LEVEL_2,
+                    "DrainStatusResponse",
+                    "draining replicas leaders bytes_left running_count running_moves blockers blocked_replicas"
+                            + " throttle_bytes_per_second"),
 
             // Level 2: operators' requests and broker modes
             row(LEVEL_2, "MetadataRecord", "broker_mode"),

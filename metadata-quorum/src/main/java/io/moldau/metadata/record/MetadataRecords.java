@@ -161,6 +161,12 @@ public final class MetadataRecords {
         return MetadataRecord.newBuilder().setRemoveDelegationToken(record).build();
     }
 
+    public static MetadataRecord balanceDefault() {
+        return MetadataRecord.newBuilder()
+                .setBalanceDefault(BalanceDefaultRecord.getDefaultInstance())
+                .build();
+    }
+
     public static MetadataRecord noOp() {
         return MetadataRecord.newBuilder()
                 .setNoOp(NoOpRecord.getDefaultInstance())

@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
+import io.moldau.metadata.message.BalanceProto;
 import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
 import io.moldau.metadata.message.QuorumProto;
@@ -35,6 +36,7 @@ class FormatLevelsTest {
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
             RecoveryProto.getDescriptor(),
+            BalanceProto.getDescriptor(),
             ControllerStatusProto.getDescriptor(),
             OperatorProto.getDescriptor());
 

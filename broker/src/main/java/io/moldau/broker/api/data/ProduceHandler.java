@@ -552,6 +552,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 answerNothing();
                 return;
             }
+            partitions.produceLatency().responded(context.receivedNanos());
             if (context.apiVersion() >= LEADER_HINT_VERSION) {
                 addLeaderHints();
             }

@@ -3,6 +3,8 @@ package io.moldau.metadata.controller.op;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.controller.ConfigValidator;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
@@ -256,6 +258,7 @@ public final class AlterConfigs {
             throw error.get().exception();
         }
         checkMinIsr(image, resource, current, wanted);
+        checkBalanceSettings(image, resource, wanted);
         wanted.forEach((key, value) -> {
             if (!value.equals(current.get(key))) {
                 records.add(record(resource, key, value));
@@ -264,6 +267,26 @@ public final class AlterConfigs {
         for (String key : current.keySet()) {
             if (!wanted.containsKey(key)) {
                 records.add(record(resource, key, null));
+            }
+        }
+    }
+
+    /// Only the active controller reads them, and a release without the balancer does not know them.
+    private static void checkBalanceSettings(MetadataImage image, ConfigResource resource, Map<String, String> wanted) {
+        for (String key : wanted.keySet()) {
+            if (resource.type() != ConfigResource.Type.BROKER || !key.startsWith(BalanceSettings.PREFIX)) {
+                continue;
+            }
+            if (!resource.name().isEmpty()) {
+                throw new ApiException(
+                        Errors.INVALID_CONFIG,
+                        key + " applies to the whole cluster. Set it for all brokers, not for one.");
+            }
+            if (!image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)) {
+                throw new ApiException(
+                        Errors.INVALID_CONFIG,
+                        key
+                                + " needs level 2 of moldau.version. Upgrade all nodes, then run 'moldau upgrade finalize'.");
             }
         }
     }

@@ -53,6 +53,9 @@ public final class Bootstrap {
                     .setValue(Integer.toString(settings.minInsyncReplicas()))
                     .build()));
         }
+        if (features.getOrDefault(MoldauVersion.FEATURE, (short) 0) >= MoldauVersion.LEVEL_2.level()) {
+            records.add(MetadataRecords.balanceDefault());
+        }
         settings.logins().initialUsers().forEach(user -> records.add(MetadataRecords.of(user)));
         return records;
     }

@@ -98,6 +98,9 @@ public final class ImageWriter {
                         .setName(name)
                         .setLevel(level)
                         .build())));
+        if (image.features().balancesByDefault()) {
+            to.accept(MetadataRecords.balanceDefault());
+        }
         for (ControllerRegistration controller : image.cluster().controllers()) {
             to.accept(MetadataRecords.of(controller.toRecord()));
         }

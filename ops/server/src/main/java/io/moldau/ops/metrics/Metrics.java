@@ -31,6 +31,7 @@ final class Metrics {
                 ReplicaCatalog.REPLICA_AREA,
                 ReplicaCatalog.CLUSTER_AREA,
                 QuorumCatalog.QUORUM_AREA,
+                BalanceCatalog.BALANCE_AREA,
                 GroupCatalog.GROUP_AREA,
                 RequestCatalog.CLIENT_AREA,
                 TransactionCatalog.TRANSACTION_AREA,

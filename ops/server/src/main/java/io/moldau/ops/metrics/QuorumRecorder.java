@@ -1,10 +1,12 @@
 package io.moldau.ops.metrics;
 
+import io.moldau.metadata.balance.BalanceGauges;
 import io.moldau.metadata.controller.ControllerMetrics;
 import io.moldau.metadata.quorum.QuorumMetrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// Counts what happens in this node's member of the quorum and in its controller.
 final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSource {
@@ -26,6 +28,9 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     private final LongAdder brokersFenced = new LongAdder();
     private final LongAdder silentFenced = new LongAdder();
     private final LongAdder leadersLeftFull = new LongAdder();
+
+    /// Null unless this controller is active.
+    private volatile @Nullable BalanceGauges balancer;
 
     @Override
     public void committed(int bytes, long nanos) {
@@ -97,7 +102,21 @@ final class QuorumRecorder implements QuorumMetrics, ControllerMetrics, MetricSo
     }
 
     @Override
+    public void balancer(BalanceGauges gauges) {
+        balancer = gauges;
+    }
+
+    @Override
+    public void deactivated() {
+        balancer = null;
+    }
+
+    @Override
     public void collect(Samples into) {
+        BalanceGauges gauges = balancer;
+        if (gauges != null) {
+            BalanceCatalog.collect(gauges, into);
+        }
         into.add(QuorumCatalog.QUORUM_LEADER_CHANGES, leaderChanges);
         into.add(QuorumCatalog.COMMIT_SECONDS, commits);
         into.add(QuorumCatalog.COMMITTED_BYTES, committedBytes);

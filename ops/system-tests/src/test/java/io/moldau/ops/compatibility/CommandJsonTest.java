@@ -54,6 +54,8 @@ class CommandJsonTest {
             ask("brokers", "");
             ask("quorum status", "");
             ask("quorum recover", "--finish");
+            ask("balance status", "");
+            ask("balance plan", "");
             ask("upgrade status", "");
             ask("upgrade finalize", "");
             ask("explain broker", "1");

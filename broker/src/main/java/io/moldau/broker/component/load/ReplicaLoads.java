@@ -1,0 +1,88 @@
+package io.moldau.broker.component.load;
+
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogView;
+import io.moldau.metadata.balance.LoadReports;
+import io.moldau.metadata.balance.PartitionKey;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.LoadReportRequest;
+import io.moldau.metadata.message.TopicLoad;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Measures the size and write rate of this broker's replicas. One thread at a time.
+final class ReplicaLoads {
+
+    private final PartitionRegistry partitions;
+    private final long smoothingNanos;
+    private Map<PartitionKey, WriteRate> rates = Map.of();
+    private boolean written;
+
+    private record Load(PartitionKey key, long bytes, long bytesPerSecond) {}
+
+    ReplicaLoads(PartitionRegistry partitions, long smoothingNanos) {
+        this.partitions = partitions;
+        this.smoothingNanos = smoothingNanos;
+    }
+
+    void addTo(LoadReportRequest.Builder report, MetadataImage image, long nowNanos) {
+        var next = new HashMap<PartitionKey, WriteRate>();
+        var replicas = new ArrayList<Load>();
+        var copies = new ArrayList<Load>();
+        int localId = partitions.localId();
+        for (Partition partition : partitions.onlinePartitions()) {
+            LogView log = partition.log().view();
+            var key = new PartitionKey(
+                    partition.topicId(), partition.topicPartition().partition());
+            PartitionRegistration registration = log.sizeInBytes() == 0 ? null : key.in(image);
+            if (registration == null) {
+                continue;
+            }
+            long rate = 0;
+            // A replica that catches up writes faster than its clients do.
+            if (registration.isr().contains(localId)) {
+                WriteRate last = rates.get(key);
+                WriteRate now =
+                        last == null ? WriteRate.first(log, nowNanos) : last.next(log, nowNanos, smoothingNanos);
+                written |= last == null || last.endOffset() != now.endOffset();
+                next.put(key, now);
+                rate = Math.max(0, Math.round(now.bytesPerSecond()));
+            }
+            (registration.addingReplicas().contains(localId) ? copies : replicas)
+                    .add(new Load(key, log.sizeInBytes(), rate));
+        }
+        rates = next;
+        report.addAllTopics(byTopic(replicas)).addAllCopies(byTopic(copies));
+    }
+
+    /// Whether a log has grown since the last call.
+    boolean takeWritten() {
+        boolean result = written;
+        written = false;
+        return result;
+    }
+
+    /// Of too many replicas, the smallest and quietest are left out.
+    private static List<TopicLoad> byTopic(List<Load> loads) {
+        if (loads.size() > LoadReports.MAX_REPLICAS) {
+            loads.sort(Comparator.comparingLong(load -> -(load.bytes() + 3600 * load.bytesPerSecond())));
+        }
+        var topics = new LinkedHashMap<Uuid, TopicLoad.Builder>();
+        for (Load load : loads.subList(0, Math.min(loads.size(), LoadReports.MAX_REPLICAS))) {
+            topics.computeIfAbsent(
+                            load.key().topicId(), id -> TopicLoad.newBuilder().setTopicId(MetadataRecords.id(id)))
+                    .addPartitions(load.key().partition())
+                    .addBytes(load.bytes())
+                    .addBytesPerSecond(load.bytesPerSecond());
+        }
+        return topics.values().stream().map(TopicLoad.Builder::build).toList();
+    }
+}
