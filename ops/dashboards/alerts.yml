@@ -64,8 +64,16 @@ groups:
           severity: warning
         annotations:
           summary: "A registered broker is fenced"
-          description: "It is down, starting, or cannot reach the controller. If it is gone for good, unregister it."
+          description: "It is down, starting, or cannot reach the controller. If it is gone for good, run moldau brokers remove."
           runbook_url: "ops/docs/operations.md#moldaubrokerfenced"
+      - alert: MoldauBrokerHung
+        expr: "sum(increase(moldau_controller_silent_brokers_fenced_total[15m])) > 0"
+        labels:
+          severity: warning
+        annotations:
+          summary: "A broker stopped responding and was fenced"
+          description: "The active controller's log names it. Check that machine for pauses, swapping and network faults."
+          runbook_url: "ops/docs/operations.md#moldaubrokerhung"
       - alert: MoldauOfflineLogDirectory
         expr: "kafka_log_logmanager_offlinelogdirectorycount > 0"
         labels:

@@ -143,8 +143,26 @@ tests:
               severity: "warning"
             exp_annotations:
               summary: "A registered broker is fenced"
-              description: "It is down, starting, or cannot reach the controller. If it is gone for good, unregister it."
+              description: "It is down, starting, or cannot reach the controller. If it is gone for good, run moldau brokers remove."
               runbook_url: "ops/docs/operations.md#moldaubrokerfenced"
+  - interval: 30s
+    name: MoldauBrokerHung
+    input_series:
+      - series: "moldau_controller_silent_brokers_fenced_total{instance=\"a:9644\"}"
+        values: "0x4 1x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBrokerHung
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MoldauBrokerHung
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+            exp_annotations:
+              summary: "A broker stopped responding and was fenced"
+              description: "The active controller's log names it. Check that machine for pauses, swapping and network faults."
+              runbook_url: "ops/docs/operations.md#moldaubrokerhung"
   - interval: 30s
     name: MoldauOfflineLogDirectory
     input_series:

@@ -59,7 +59,7 @@ final class BrokerRole {
                 base.network(),
                 base.loops(),
                 assembly.router(base.routes(requests)),
-                new OperatorRequests(node.platform().controller(), NodeRequestHandler.NONE),
+                new OperatorRequests(node.platform().controller(), node::image, NodeRequestHandler.NONE),
                 base.quotas(),
                 node.settings().connectionRates(node.resolver(), node::image, node.background()),
                 requests,

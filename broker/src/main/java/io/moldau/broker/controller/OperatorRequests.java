@@ -1,5 +1,8 @@
 package io.moldau.broker.controller;
 
+import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.image.MetadataImage;
+import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
@@ -17,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 /// Authorizes [OperatorCalls] on any listener and passes them to the active controller. Event loops call it.
 ///
 /// @param others serves the listener's other keys
-public record OperatorRequests(NodeToController controller, NodeRequestHandler others) implements NodeRequestHandler {
+public record OperatorRequests(NodeToController controller, Supplier<MetadataImage> image, NodeRequestHandler others) implements NodeRequestHandler {
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -40,6 +43,10 @@ public record OperatorRequests(NodeToController controller, NodeRequestHandler o
             }
         } catch (ApiException e) {
             return CompletableFuture.failedFuture(e);
+        }
+        if (request.key() == ChangeBroker.DESCRIBE.key()) {
+            // Listing the brokers must work without a quorum.
+            return CompletableFuture.completedFuture(ByteBuffer.wrap(ChangeBroker.describe(image.get()).toByteArray()));
         }
         OperateRequest authorized = OperateRequest.newBuilder()
                 .setCall(request.key())

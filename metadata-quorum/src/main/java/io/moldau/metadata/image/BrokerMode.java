@@ -1,5 +1,7 @@
 package io.moldau.metadata.image;
 
+import java.util.Locale;
+import java.util.ArrayList;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.record.BrokerModeRecord;
 import io.moldau.metadata.record.MetadataRecord;
@@ -83,13 +85,23 @@ public record BrokerMode(
         return new BrokerMode(State.REMOVED, 0, Uuid.ZERO, false, List.copyOf(directories));
     }
 
+    /// How it differs from the default: `draining`, `removed`, `maintenance` and `slow`.
+    public List<String> flags() {
+        var flags = new ArrayList<String>();
+        if (state != State.ACTIVE) {
+            flags.add(state.name().toLowerCase(Locale.ROOT));
+        }
+        if (inMaintenance()) {
+            flags.add("maintenance");
+        }
+        if (slow) {
+            flags.add("slow");
+        }
+        return List.copyOf(flags);
+    }
+
     /// For people, such as `draining, slow`.
     public String describe() {
-        String words = switch (state) {
-            case ACTIVE -> "active";
-            case DRAINING -> "draining";
-            case REMOVED -> "removed";
-        };
-        return words + (inMaintenance() ? ", maintenance" : "") + (slow ? ", slow" : "");
+        return flags().isEmpty() ? "active" : String.join(", ", flags());
     }
 }

@@ -39,12 +39,12 @@ public final class ChangeBroker {
 
     private ChangeBroker() {}
 
-    public static ControllerResult<DescribeModesResponse> describe(MetadataImage image) {
+    public static DescribeModesResponse describe(MetadataImage image) {
         var response = DescribeModesResponse.newBuilder();
         image.cluster()
                 .modeMap()
                 .forEach((id, mode) -> response.addModes(mode.toRecord(id).getBrokerMode()));
-        return ControllerResult.of(List.of(), response.build());
+        return response.build();
     }
 
     public static ControllerResult<ChangeBrokerResponse> plan(

@@ -1,5 +1,7 @@
 package io.moldau.ops.cli;
 
+import java.util.stream.Collectors;
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
 import io.moldau.ops.report.Picture.Partition;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "brokers",
         description = {
-            "Lists the brokers with their listeners, leader and replica counts, and log sizes.",
+            "Lists the brokers with their listeners, leader and replica counts, and log sizes; drains and removes them.",
             "",
             "PREFERRED counts the partitions for which a broker is the preferred leader. A fenced"
                     + " broker is registered but offline."
@@ -28,7 +30,7 @@ import picocli.CommandLine.Command;
 final class BrokersCommand extends ClusterCommand {
 
     /// @param logBytes -1 if the broker does not answer
-    private record Row(Broker broker, String listeners, long leaders, long preferred, long replicas, long logBytes) {
+    private record Row(Broker broker, BrokerMode mode, String listeners, long leaders, long preferred, long replicas, long logBytes) {
 
         Map<String, Object> json() {
             Map<String, Object> json = new LinkedHashMap<>();
@@ -38,6 +40,7 @@ final class BrokersCommand extends ClusterCommand {
             json.put("rack", broker.rack());
             json.put("controller", broker.controller());
             json.put("fenced", broker.fenced());
+            json.put("modes", mode.flags());
             json.put("listeners", listeners);
             json.put("leaders", leaders);
             json.put("preferredLeaders", preferred);
@@ -57,12 +60,14 @@ final class BrokersCommand extends ClusterCommand {
                 .map(Topic::partitions)
                 .flatMap(List::stream)
                 .toList();
+        Map<Integer, BrokerMode> modes = modes(cluster);
         List<Row> rows = new ArrayList<>();
         for (Broker broker : cluster.brokers()) {
             int id = broker.id();
             List<LogDir> dirs = broker.fenced() ? List.of() : cluster.logDirs(id);
             rows.add(new Row(
                     broker,
+                    modes.getOrDefault(id, BrokerMode.DEFAULT),
                     broker.fenced() ? broker.host() + ":" + broker.port() : listeners(cluster, broker),
                     count(partitions, partition -> partition.leader() == id),
                     count(partitions, partition -> partition.replicas().getFirst() == id),
@@ -76,6 +81,16 @@ final class BrokersCommand extends ClusterCommand {
         }
         print(Map.of("brokers", rows.stream().map(Row::json).toList()), table(rows));
         return DONE;
+    }
+
+    /// The list must also work for a principal without DESCRIBE on the cluster, and without a quorum.
+    private Map<Integer, BrokerMode> modes(Cluster cluster) {
+        try {
+            return cluster.modes();
+        } catch (ToolException e) {
+            context().note("Whether brokers are draining is not shown. " + e.getMessage());
+            return Map.of();
+        }
     }
 
     private static long count(List<Partition> partitions, Predicate<Partition> which) {
@@ -103,6 +118,7 @@ final class BrokersCommand extends ClusterCommand {
         var table = new TextTable("ID", "STATE", "RACK", "LISTENERS", "LEADERS", "PREFERRED", "REPLICAS", "LOG SIZE");
         for (Row row : rows) {
             String state = row.broker().fenced() ? "fenced" : "online";
+            state += row.mode().flags().stream().map(flag -> ", " + flag).collect(Collectors.joining());
             table.row(
                     row.broker().id(),
                     row.broker().controller() ? state + ", controller" : state,

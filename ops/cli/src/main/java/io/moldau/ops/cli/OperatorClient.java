@@ -1,5 +1,7 @@
 package io.moldau.ops.cli;
 
+import java.util.Comparator;
+import java.util.List;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.NodeCall;
@@ -47,7 +49,11 @@ final class OperatorClient implements AutoCloseable {
     <Q extends MessageLite, R extends MessageLite> R call(NodeCall<Q, R> call, Q request) {
         String what = "the request " + call.name();
         if (nodes.isEmpty()) {
-            nodes.addAll(discovery.get());
+            // The nodes that the operator named have just responded, so they come first.
+            List<String> named = List.of(calls.asked().split(" *, *", -1));
+            discovery.get().stream()
+                    .sorted(Comparator.comparing(node -> !named.contains(node.host() + ":" + node.port())))
+                    .forEach(nodes::addLast);
         }
         long deadline = time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(calls.timeoutMs());
         while (true) {

@@ -82,6 +82,10 @@ public final class Tool {
                 .addSubcommand(new TopicsMoveCommand(context))
                 .addSubcommand(new TopicsCommand.Delete(context))
                 .addSubcommand(new DeleteRecordsCommand(context));
+        var brokers = new CommandLine(new BrokersCommand(context))
+                .addSubcommand(new BrokerChangeCommand.Start(context))
+                .addSubcommand(new BrokerChangeCommand.Undo(context))
+                .addSubcommand(new BrokerChangeCommand.Remove(context));
         var configs = new CommandLine(new ConfigsCommand())
                 .addSubcommand(new ConfigsCommand.Show(context))
                 .addSubcommand(new ConfigsCommand.Set(context))
@@ -114,7 +118,7 @@ public final class Tool {
         }
         return prepared(root.addSubcommand(groups)
                 .addSubcommand(configs)
-                .addSubcommand(new BrokersCommand(context))
+                .addSubcommand(brokers)
                 .addSubcommand(new CommandLine(new BalanceCommand())
                         .addSubcommand(new BalanceCommand.Status(context))
                         .addSubcommand(new BalanceCommand.Plan(context)))

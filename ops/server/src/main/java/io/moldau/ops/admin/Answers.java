@@ -66,7 +66,8 @@ final class Answers {
             List<Listener> listeners,
             int replicas,
             int leaders,
-            int preferredLeaders) {}
+            int preferredLeaders,
+            List<String> modes) {}
 
     record Listener(String name, String host, int port) {}
 

@@ -1,5 +1,6 @@
 package io.moldau.ops.admin;
 
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.common.Errors;
@@ -212,11 +213,11 @@ final class Observation {
         }
         return new Answers.Brokers(image.cluster().brokers().stream()
                 .map(broker -> broker(
-                        broker, broker.id() == node.config().nodeId(), counts.getOrDefault(broker.id(), new int[3])))
+                        broker, image.cluster().mode(broker.id()), broker.id() == node.config().nodeId(), counts.getOrDefault(broker.id(), new int[3])))
                 .toList());
     }
 
-    private static Answers.Broker broker(BrokerRegistration broker, boolean here, int[] counts) {
+    private static Answers.Broker broker(BrokerRegistration broker, BrokerMode mode, boolean here, int[] counts) {
         String state = broker.fenced() ? "fenced" : broker.inControlledShutdown() ? "leaving" : "active";
         return new Answers.Broker(
                 broker.id(),
@@ -229,7 +230,7 @@ final class Observation {
                         .toList(),
                 counts[0],
                 counts[1],
-                counts[2]);
+                counts[2], mode.flags());
     }
 
     TopicImage existing(String name) {

@@ -1,5 +1,6 @@
 package io.moldau.ops.admin;
 
+import io.moldau.common.ApiException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.NodeView;
 import io.moldau.common.MoldauVersion;
@@ -24,7 +25,6 @@ record StopPermission(NodeView node) {
     /// The file of a command that was killed must not count for long.
     private static final long FRESH_MS = 10_000;
 
-    private static final long TIMEOUT_MS = 4_000;
 
     /// Adds the controller's decision to the node's own, if a command has requested it.
     Answers.Safe decide(Answers.Safe own) {
@@ -54,23 +54,11 @@ record StopPermission(NodeView node) {
     }
 
     private PermitStopResponse request() {
-        int id = node.config().nodeId();
-        OperateRequest request = OperateRequest.newBuilder()
-                .setCall(PermitStop.CALL.key())
-                .setBody(PermitStopRequest.newBuilder().setNodeId(id).build().toByteString())
-                .setPrincipal("Node:" + id)
-                .setClientAddress("local")
-                .build();
         try {
-            return PermitStopResponse.parseFrom(node.controller()
-                    .call(OperatorCalls.OPERATE, request)
-                    .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .join()
-                    .getBody());
-        } catch (CompletionException | InvalidProtocolBufferException e) {
-            String reason = e.getCause() == null ? null : e.getCause().getMessage();
+            return new OwnOperations(node).call(PermitStop.CALL, PermitStopRequest.newBuilder().setNodeId(node.config().nodeId()).build());
+        } catch (ApiException e) {
             return PermitStopResponse.newBuilder()
-                    .addReasons("the active controller has not decided: " + (reason == null ? "no response" : reason))
+                    .addReasons("the active controller has not decided: " + e.getMessage())
                     .build();
         }
     }

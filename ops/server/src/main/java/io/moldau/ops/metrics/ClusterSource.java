@@ -121,17 +121,7 @@ final class ClusterSource implements MetricSource {
                 .count();
         into.add(ReplicaCatalog.FENCED_BROKERS, fenced);
         into.add(ReplicaCatalog.ACTIVE_BROKERS, image.cluster().brokers().size() - fenced);
-        image.cluster().modeMap().forEach((id, mode) -> {
-            if (mode.state() == BrokerMode.State.DRAINING) {
-                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "draining");
-            }
-            if (mode.inMaintenance()) {
-                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "maintenance");
-            }
-            if (mode.slow()) {
-                into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), "slow");
-            }
-        });
+        image.cluster().modeMap().forEach((id, mode) -> mode.flags().forEach(flag -> into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), flag)));
     }
 
     private void quorum(MetadataQuorum quorum, Samples into) {

@@ -8,6 +8,7 @@ import { messages } from './messages.js';
 import { topicConfigs } from './configs.js';
 import { group, groups } from './groups.js';
 import { broker, brokers } from './brokers.js';
+import { balance } from './balance.js';
 import { live } from './live.js';
 
 const ROUTES = [
@@ -21,6 +22,7 @@ const ROUTES = [
   [/^groups\/([^/]+)$/, 'groups', group],
   [/^brokers$/, 'brokers', brokers],
   [/^brokers\/([^/]+)$/, 'brokers', broker],
+  [/^balance$/, 'balance', balance],
   [/^live$/, 'live', live],
 ];
 

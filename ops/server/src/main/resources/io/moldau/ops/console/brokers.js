@@ -14,7 +14,8 @@ const STATES = { active: 'good', leaving: 'warn', fenced: 'bad' };
 export function brokerTable(answer) {
   return table('Brokers of the cluster', COLUMNS, answer.brokers.map(broker => [
     h('span', {}, link(`#/brokers/${broker.id}`, `Broker ${broker.id}`), broker.here ? ' (this node)' : ''),
-    badge(broker.state, STATES[broker.state]), broker.rack ?? UNKNOWN, count(broker.leaders), count(broker.preferredLeaders),
+    h('span', {}, badge(broker.state, STATES[broker.state]), ...broker.modes.flatMap(mode => [' ', badge(mode, 'warn')])),
+    broker.rack ?? UNKNOWN, count(broker.leaders), count(broker.preferredLeaders),
     count(broker.replicas), h('code', {}, broker.listeners.map(one => `${one.name}://${one.host}:${one.port}`).join(', ')),
   ]), { id: 'brokers' });
 }
