@@ -167,7 +167,8 @@ final class ControllerRole implements AutoCloseable {
                 base.loops(),
                 router,
                 new OperatorRequests(
-                        base.context().platform().controller(), base.context()::image,
+                        base.context().platform().controller(),
+                        base.context()::image,
                         new ControllerRequests(
                                 config.nodeId(),
                                 channel,

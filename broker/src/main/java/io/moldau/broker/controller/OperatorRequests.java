@@ -1,8 +1,5 @@
 package io.moldau.broker.controller;
 
-import io.moldau.metadata.controller.op.ChangeBroker;
-import io.moldau.metadata.image.MetadataImage;
-import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.request.NodeRequest;
 import io.moldau.broker.request.NodeRequestHandler;
@@ -12,15 +9,19 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerOperations;
 import io.moldau.metadata.controller.OperatorCalls;
+import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.OperateRequest;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Authorizes [OperatorCalls] on any listener and passes them to the active controller. Event loops call it.
 ///
 /// @param others serves the listener's other keys
-public record OperatorRequests(NodeToController controller, Supplier<MetadataImage> image, NodeRequestHandler others) implements NodeRequestHandler {
+public record OperatorRequests(NodeToController controller, Supplier<MetadataImage> image, NodeRequestHandler others)
+        implements NodeRequestHandler {
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -46,7 +47,8 @@ public record OperatorRequests(NodeToController controller, Supplier<MetadataIma
         }
         if (request.key() == ChangeBroker.DESCRIBE.key()) {
             // Listing the brokers must work without a quorum.
-            return CompletableFuture.completedFuture(ByteBuffer.wrap(ChangeBroker.describe(image.get()).toByteArray()));
+            return CompletableFuture.completedFuture(
+                    ByteBuffer.wrap(ChangeBroker.describe(image.get()).toByteArray()));
         }
         OperateRequest authorized = OperateRequest.newBuilder()
                 .setCall(request.key())

@@ -124,7 +124,10 @@ public final class ControllerOperations {
                     AclOperation.ALTER,
                     p -> (image, _, request) ->
                             ChangeBroker.plan(image, request, p.quorum().state().voters())),
-            operator(ChangeBroker.DESCRIBE, AclOperation.DESCRIBE, _ -> (image, _, _) -> ControllerResult.of(List.of(), ChangeBroker.describe(image))),
+            operator(
+                    ChangeBroker.DESCRIBE,
+                    AclOperation.DESCRIBE,
+                    _ -> (image, _, _) -> ControllerResult.of(List.of(), ChangeBroker.describe(image))),
             operator(
                     PermitStop.CALL,
                     AclOperation.ALTER,

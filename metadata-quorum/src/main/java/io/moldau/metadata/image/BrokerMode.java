@@ -1,12 +1,12 @@
 package io.moldau.metadata.image;
 
-import java.util.Locale;
-import java.util.ArrayList;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.record.BrokerModeRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// What operators and the controller want of a node. It is not part of the registration, which every restart
 /// replaces.

@@ -45,7 +45,10 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             footer = {"", "Examples:", "  moldau brokers drain 4 --dry-run", "  moldau brokers drain 4"})
     static final class Start extends BrokerChangeCommand {
 
-        @Option(names = "--dry-run", description = "Only show what would move and what would block; exits with 1 if the drain could not end.")
+        @Option(
+                names = "--dry-run",
+                description =
+                        "Only show what would move and what would block; exits with 1 if the drain could not end.")
         private boolean dryRun;
 
         @Option(names = "--partial", description = "Start even if some replicas cannot move yet.")
@@ -122,7 +125,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             footer = {"", "Examples:", "  moldau brokers remove 4 --dry-run", "  moldau brokers remove 4"})
     static final class Remove extends BrokerChangeCommand {
 
-        @Option(names = "--dry-run", description = "Only show what would move and what would block; exits with 1 if something does.")
+        @Option(
+                names = "--dry-run",
+                description = "Only show what would move and what would block; exits with 1 if something does.")
         private boolean dryRun;
 
         Remove(ToolContext context) {
@@ -138,7 +143,8 @@ abstract class BrokerChangeCommand extends ClusterCommand {
                 return DONE;
             }
             DrainStatusResponse before = drain.status();
-            String aboutVote = !losesVote(cluster, id) ? "" : "\nIt is also a voter, and leaves the quorum when it is empty.";
+            String aboutVote =
+                    !losesVote(cluster, id) ? "" : "\nIt is also a voter, and leaves the quorum when it is empty.";
             if (dryRun) {
                 return preview(drain, before, aboutVote);
             }
@@ -147,14 +153,19 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             drain.change(Action.DRAIN);
             drain.await();
             if (losesVote(cluster, id)) {
-                context().note(new QuorumRemoveCommand(context()).change(cluster, QuorumStatusCommand.report(cluster, context()), id, null));
+                context()
+                        .note(new QuorumRemoveCommand(context())
+                                .change(cluster, QuorumStatusCommand.report(cluster, context()), id, null));
             }
             drain.change(Action.REMOVE);
             boolean votes = cluster.quorum().voters().stream().anyMatch(voter -> voter.id() == id);
             print(
                     Map.of("broker", id, "removed", true),
                     "Broker " + id + " is removed."
-                            + (votes ? " Node " + id + " is still a voter; if it is gone, run 'moldau quorum remove " + id + "'." : ""));
+                            + (votes
+                                    ? " Node " + id + " is still a voter; if it is gone, run 'moldau quorum remove "
+                                            + id + "'."
+                                    : ""));
             return DONE;
         }
 
@@ -169,7 +180,8 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             }
             if (QuorumRemoveCommand.find(quorum, id, null).directoryId().equals(Uuid.ZERO)) {
                 throw new ToolException(
-                        "Node " + id + " is also a fixed voter of controller.quorum.voters, so its process must keep running.",
+                        "Node " + id
+                                + " is also a fixed voter of controller.quorum.voters, so its process must keep running.",
                         "Make the quorum dynamic first (ops/docs/quorum.md), or drain the broker and restart the node with process.roles=controller.");
             }
             return true;

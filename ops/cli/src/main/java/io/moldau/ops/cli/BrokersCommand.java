@@ -1,6 +1,5 @@
 package io.moldau.ops.cli;
 
-import java.util.stream.Collectors;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.ops.report.Picture.Broker;
 import io.moldau.ops.report.Picture.LogDir;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +30,14 @@ import picocli.CommandLine.Command;
 final class BrokersCommand extends ClusterCommand {
 
     /// @param logBytes -1 if the broker does not answer
-    private record Row(Broker broker, BrokerMode mode, String listeners, long leaders, long preferred, long replicas, long logBytes) {
+    private record Row(
+            Broker broker,
+            BrokerMode mode,
+            String listeners,
+            long leaders,
+            long preferred,
+            long replicas,
+            long logBytes) {
 
         Map<String, Object> json() {
             Map<String, Object> json = new LinkedHashMap<>();

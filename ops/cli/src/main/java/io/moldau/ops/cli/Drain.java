@@ -28,13 +28,18 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
     private static final int STUCK_STEPS = 5;
 
     DrainStatusResponse status() {
-        return cluster.operate(BalanceCalls.DRAIN_STATUS, DrainStatusRequest.newBuilder().setBrokerId(broker).build());
+        return cluster.operate(
+                BalanceCalls.DRAIN_STATUS,
+                DrainStatusRequest.newBuilder().setBrokerId(broker).build());
     }
 
     boolean change(Action action) {
         return cluster.operate(
                         ChangeBroker.CALL,
-                        ChangeBrokerRequest.newBuilder().setBrokerId(broker).setAction(action).build())
+                        ChangeBrokerRequest.newBuilder()
+                                .setBrokerId(broker)
+                                .setAction(action)
+                                .build())
                 .getChanged();
     }
 
@@ -59,14 +64,16 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
             }
             if (!status.getDraining()) {
                 throw new ToolException(
-                        "The drain of broker " + broker + " was ended by another command.", "Run this command again if it is still wanted.");
+                        "The drain of broker " + broker + " was ended by another command.",
+                        "Run this command again if it is still wanted.");
             }
             boolean blocked = needsOperator(status) && status.getBlockedReplicas() == status.getReplicas();
             stuck = blocked ? stuck + 1 : 0;
             if (stuck == STUCK_STEPS) {
                 throw new ToolException(
                         "The drain of broker " + broker + " cannot go on. " + blockers(status, " "),
-                        "It continues by itself when that is corrected. 'moldau brokers undrain " + broker + "' ends it.");
+                        "It continues by itself when that is corrected. 'moldau brokers undrain " + broker
+                                + "' ends it.");
             }
             shown = show(progress(status), shown);
         }
@@ -83,7 +90,8 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
 
     private static boolean isMoving(DrainStatusResponse status) {
         return !status.getDraining()
-                && status.getRunningMovesList().stream().anyMatch(move -> move.getGoal().equals("drain"));
+                && status.getRunningMovesList().stream()
+                        .anyMatch(move -> move.getGoal().equals("drain"));
     }
 
     private String show(String note, String shown) {
@@ -109,8 +117,10 @@ record Drain(Cluster cluster, ToolContext context, int broker) {
 
     private static String blockers(DrainStatusResponse status, String separator) {
         return status.getBlockersList().stream()
-                .map(blocker -> Words.count(blocker.getReplicas(), "replica") + " (" + String.join(", ", blocker.getPartitionsList())
-                        + (blocker.getReplicas() > blocker.getPartitionsCount() ? ", ..." : "") + "): " + blocker.getReason())
+                .map(blocker -> Words.count(blocker.getReplicas(), "replica") + " ("
+                        + String.join(", ", blocker.getPartitionsList())
+                        + (blocker.getReplicas() > blocker.getPartitionsCount() ? ", ..." : "") + "): "
+                        + blocker.getReason())
                 .collect(Collectors.joining(separator));
     }
 

@@ -1,7 +1,5 @@
 package io.moldau.ops.cli;
 
-import java.util.Comparator;
-import java.util.List;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.NodeCall;
@@ -9,7 +7,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -30,9 +30,25 @@ record BalanceAnswers(NodeView node) {
             List<Blocker> blockers) {}
 
     /// @param diskLatencyMs null if it has not been measured
-    record Load(int id, String state, boolean slow, int leaders, int replicas, long bytes, long writeBytesPerSecond, @Nullable Double diskLatencyMs) {}
+    record Load(
+            int id,
+            String state,
+            boolean slow,
+            int leaders,
+            int replicas,
+            long bytes,
+            long writeBytesPerSecond,
+            @Nullable Double diskLatencyMs) {}
 
-    record Move(String topic, int partition, List<Integer> from, List<Integer> to, String goal, String reason, long bytes, long copiedBytes) {}
+    record Move(
+            String topic,
+            int partition,
+            List<Integer> from,
+            List<Integer> to,
+            String goal,
+            String reason,
+            long bytes,
+            long copiedBytes) {}
 
     record Blocker(int broker, String kind, String reason, int replicas, List<String> partitions) {}
 
@@ -59,15 +75,31 @@ record BalanceAnswers(NodeView node) {
     }
 
     private static Load load(BrokerLoad it) {
-        return new Load(it.getBrokerId(), it.getState(), it.getSlow(), it.getLeaders(), it.getReplicas(), it.getBytes(),
-                it.getWriteBytesPerSecond(), it.getDiskLatencyMicros() == 0 ? null : it.getDiskLatencyMicros() / 1000.0);
+        return new Load(
+                it.getBrokerId(),
+                it.getState(),
+                it.getSlow(),
+                it.getLeaders(),
+                it.getReplicas(),
+                it.getBytes(),
+                it.getWriteBytesPerSecond(),
+                it.getDiskLatencyMicros() == 0 ? null : it.getDiskLatencyMicros() / 1000.0);
     }
 
     private static Move move(MoveStatus it) {
-        return new Move(it.getTopic(), it.getPartition(), it.getFromList(), it.getToList(), it.getGoal(), it.getReason(), it.getBytes(), it.getCopiedBytes());
+        return new Move(
+                it.getTopic(),
+                it.getPartition(),
+                it.getFromList(),
+                it.getToList(),
+                it.getGoal(),
+                it.getReason(),
+                it.getBytes(),
+                it.getCopiedBytes());
     }
 
     private static Blocker blocker(DrainBlocker it) {
-        return new Blocker(it.getBrokerId(), it.getKind(), it.getReason(), it.getReplicas(), List.copyOf(it.getPartitionsList()));
+        return new Blocker(
+                it.getBrokerId(), it.getKind(), it.getReason(), it.getReplicas(), List.copyOf(it.getPartitionsList()));
     }
 }

@@ -1,6 +1,5 @@
 package io.moldau.ops.admin;
 
-import io.moldau.metadata.image.BrokerMode;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.config.ClusterKeys;
 import io.moldau.common.Errors;
@@ -8,6 +7,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.log.dir.LogRecovery;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -213,7 +213,10 @@ final class Observation {
         }
         return new Answers.Brokers(image.cluster().brokers().stream()
                 .map(broker -> broker(
-                        broker, image.cluster().mode(broker.id()), broker.id() == node.config().nodeId(), counts.getOrDefault(broker.id(), new int[3])))
+                        broker,
+                        image.cluster().mode(broker.id()),
+                        broker.id() == node.config().nodeId(),
+                        counts.getOrDefault(broker.id(), new int[3])))
                 .toList());
     }
 
@@ -230,7 +233,8 @@ final class Observation {
                         .toList(),
                 counts[0],
                 counts[1],
-                counts[2], mode.flags());
+                counts[2],
+                mode.flags());
     }
 
     TopicImage existing(String name) {

@@ -36,7 +36,8 @@ record OwnOperations(NodeView node) {
                     ? refusal
                     : new ApiException(Errors.REQUEST_TIMED_OUT, "no active controller responds");
         } catch (InvalidProtocolBufferException e) {
-            throw new ApiException(Errors.UNKNOWN_SERVER_ERROR, "the controller's response cannot be read: " + e.getMessage());
+            throw new ApiException(
+                    Errors.UNKNOWN_SERVER_ERROR, "the controller's response cannot be read: " + e.getMessage());
         }
     }
 }

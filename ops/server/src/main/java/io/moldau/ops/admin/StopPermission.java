@@ -1,18 +1,13 @@
 package io.moldau.ops.admin;
 
-import io.moldau.common.ApiException;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.NodeView;
+import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
-import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.controller.op.PermitStop;
-import io.moldau.metadata.message.OperateRequest;
 import io.moldau.metadata.message.PermitStopRequest;
 import io.moldau.metadata.message.PermitStopResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /// Requests the controller's permission to stop on behalf of `moldau stop --when-safe`.
 ///
@@ -24,7 +19,6 @@ record StopPermission(NodeView node) {
 
     /// The file of a command that was killed must not count for long.
     private static final long FRESH_MS = 10_000;
-
 
     /// Adds the controller's decision to the node's own, if a command has requested it.
     Answers.Safe decide(Answers.Safe own) {
@@ -55,7 +49,12 @@ record StopPermission(NodeView node) {
 
     private PermitStopResponse request() {
         try {
-            return new OwnOperations(node).call(PermitStop.CALL, PermitStopRequest.newBuilder().setNodeId(node.config().nodeId()).build());
+            return new OwnOperations(node)
+                    .call(
+                            PermitStop.CALL,
+                            PermitStopRequest.newBuilder()
+                                    .setNodeId(node.config().nodeId())
+                                    .build());
         } catch (ApiException e) {
             return PermitStopResponse.newBuilder()
                     .addReasons("the active controller has not decided: " + e.getMessage())

@@ -35,7 +35,8 @@ public final class ConsoleFiles {
             Map.entry("topics.js", SCRIPT),
             Map.entry("messages.js", SCRIPT),
             Map.entry("groups.js", SCRIPT),
-            Map.entry("balance.js", "brokers.js", SCRIPT),
+            Map.entry("balance.js", SCRIPT),
+            Map.entry("brokers.js", SCRIPT),
             Map.entry("configs.js", SCRIPT),
             Map.entry("live.js", SCRIPT));
 

@@ -3,7 +3,6 @@ package io.moldau.ops.metrics;
 import io.moldau.broker.NodeView;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.channel.MetadataFetcher;
-import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -121,7 +120,10 @@ final class ClusterSource implements MetricSource {
                 .count();
         into.add(ReplicaCatalog.FENCED_BROKERS, fenced);
         into.add(ReplicaCatalog.ACTIVE_BROKERS, image.cluster().brokers().size() - fenced);
-        image.cluster().modeMap().forEach((id, mode) -> mode.flags().forEach(flag -> into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), flag)));
+        image.cluster()
+                .modeMap()
+                .forEach((id, mode) ->
+                        mode.flags().forEach(flag -> into.add(ReplicaCatalog.BROKER_MODE, 1, id.toString(), flag)));
     }
 
     private void quorum(MetadataQuorum quorum, Samples into) {

@@ -10,9 +10,14 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.NodePlan;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.Logins;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -219,6 +224,34 @@ class SaslClusterIT {
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
         }
+    }
+
+    @Test
+    void anOperatorsRequestIsAuthorizedAndAudited() throws Exception {
+        String admin =
+                Logins.file(folder.resolve("admin.properties"), login("admin")).toString();
+        String alice =
+                Logins.file(folder.resolve("alice.properties"), login("alice")).toString();
+
+        assertThat(command(alice, "brokers undrain 3").output()).contains("needs ALTER on the cluster");
+        assertThat(command(alice, "brokers drain 3 --dry-run").output()).contains("needs DESCRIBE on the cluster");
+        assertThat(command(admin, "brokers drain 3 --partial --no-wait").succeeded())
+                .contains("Broker 3 is draining");
+        assertThat(command(admin, "brokers undrain 3").succeeded()).contains("may take replicas again");
+
+        Await.until(
+                "the audit entry",
+                PATIENCE,
+                () -> cluster.nodes().stream()
+                        .flatMap(node -> node.output().lines())
+                        .anyMatch(line -> line.contains("mode of node 3") && line.contains("User:admin")));
+    }
+
+    private static Ran command(String settings, String line) {
+        var text = new StringWriter();
+        var out = new PrintWriter(text, true);
+        String[] words = (line + " -b " + cluster.bootstrap() + " --command-config " + settings).split(" ");
+        return new Ran(Tool.run(InputStream.nullInputStream(), out, out, words), text.toString());
     }
 
     /// At brokers and their admin listeners as a user of the metadata, and at controllers as their own.

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /// An idempotent producer with acks=all that is slow enough to run for minutes. The n-th record of each partition
 /// carries n, so a lost or duplicated record shows in the log.
-final class PacedLoad implements AutoCloseable {
+public final class PacedLoad implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -30,7 +30,7 @@ final class PacedLoad implements AutoCloseable {
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
 
-    PacedLoad(String bootstrap, String topic, int partitions) {
+    public PacedLoad(String bootstrap, String topic, int partitions) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.partitions = partitions;
@@ -55,13 +55,13 @@ final class PacedLoad implements AutoCloseable {
     }
 
     /// Waits until the acknowledgements have passed what was sent before this call.
-    void awaitProgress() {
+    public void awaitProgress() {
         int goal = (rounds.get() + 5) * partitions;
         Await.until("acknowledgements", Duration.ofMinutes(1), () -> acknowledged.get() >= goal, failures::toString);
     }
 
     /// Stops sending. Every record must have been acknowledged, and be in its partition once and in order.
-    void verify() throws InterruptedException {
+    public void verify() throws InterruptedException {
         stopping = true;
         sender.join();
         producer.flush();
