@@ -28,6 +28,7 @@ import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
+import io.moldau.metadata.quorum.Voter;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
 import io.moldau.wire.message.AlterConfigsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
@@ -122,21 +123,17 @@ public final class ControllerOperations {
             operator(
                     ChangeBroker.CALL,
                     AclOperation.ALTER,
-                    p -> (image, _, request) ->
-                            ChangeBroker.plan(image, request, p.quorum().state().voters())),
+                    p -> (image, _, request) -> ChangeBroker.plan(
+                            image,
+                            request,
+                            p.quorum().state().voters().stream()
+                                    .map(Voter::nodeId)
+                                    .toList())),
             operator(
                     ChangeBroker.DESCRIBE,
                     AclOperation.DESCRIBE,
                     _ -> (image, _, _) -> ControllerResult.of(List.of(), ChangeBroker.describe(image))),
-            operator(
-                    PermitStop.CALL,
-                    AclOperation.ALTER,
-                    p -> (image, _, request) -> new PermitStop(p.settings())
-                            .plan(
-                                    image,
-                                    request,
-                                    p.quorum().describe(),
-                                    p.time().milliseconds())),
+            operator(PermitStop.CALL, AclOperation.ALTER, StopRequests::new),
             operator(AlterRecovery.CALL, AclOperation.ALTER, _ -> plain(new AlterRecovery()::plan)),
             row(RegisterBroker.CALL, p -> p.liveness().registration()),
             row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),

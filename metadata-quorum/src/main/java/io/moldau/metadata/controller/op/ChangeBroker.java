@@ -14,7 +14,6 @@ import io.moldau.metadata.message.ChangeBrokerRequest;
 import io.moldau.metadata.message.ChangeBrokerResponse;
 import io.moldau.metadata.message.DescribeModesRequest;
 import io.moldau.metadata.message.DescribeModesResponse;
-import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.UnregisterBrokerRecord;
@@ -48,7 +47,7 @@ public final class ChangeBroker {
     }
 
     public static ControllerResult<ChangeBrokerResponse> plan(
-            MetadataImage image, ChangeBrokerRequest request, List<Voter> voters) {
+            MetadataImage image, ChangeBrokerRequest request, List<Integer> voters) {
         int id = request.getBrokerId();
         BrokerMode mode = image.cluster().mode(id);
         BrokerRegistration broker = image.cluster().broker(id);
@@ -67,7 +66,7 @@ public final class ChangeBroker {
             case REMOVE -> {
                 requireEmpty(image, id);
                 // The process of a removed broker ends, and its vote with it.
-                if (broker != null && !broker.fenced() && voters.stream().anyMatch(voter -> voter.nodeId() == id)) {
+                if (broker != null && !broker.fenced() && voters.contains(id)) {
                     throw new ApiException(
                             Errors.INVALID_REQUEST,
                             "Node " + id + " is also a voter. Run 'moldau quorum remove " + id + "' first.");

@@ -14,12 +14,9 @@ import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.PermitStopRequest;
 import io.moldau.metadata.message.PermitStopResponse;
-import io.moldau.metadata.quorum.QuorumDescription;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Grants a node permission to stop, as if all other holders had stopped. The permission is a metadata record, so
@@ -32,10 +29,8 @@ public record PermitStop(ControllerSettings settings) {
     /// It must outlast a slow shutdown. After that the node counts as stopped because it is.
     public static final long LEASE_MS = 300_000;
 
-    private static final long SILENT_VOTER_MS = 3_000;
-
     public ControllerResult<PermitStopResponse> plan(
-            MetadataImage image, PermitStopRequest request, QuorumDescription quorum, long nowMs) {
+            MetadataImage image, PermitStopRequest request, StopSafety.Quorum quorum, long nowMs) {
         int id = request.getNodeId();
         Uuid process = process(image.cluster(), id);
         if (process == null) {
@@ -43,11 +38,7 @@ public record PermitStop(ControllerSettings settings) {
         }
         var rules = new TopicRules(image, settings);
         StopSafety.Verdict verdict = StopSafety.verdict(
-                id,
-                false,
-                image,
-                voters(quorum, nowMs),
-                topic -> rules.of(topic).minInsyncReplicas());
+                id, false, image, quorum, topic -> rules.of(topic).minInsyncReplicas());
         BrokerMode mode = image.cluster().mode(id);
         List<MetadataRecord> records = verdict.safe()
                 ? List.of(mode.withMaintenance(nowMs + LEASE_MS, process).toRecord(id))
@@ -59,19 +50,6 @@ public record PermitStop(ControllerSettings settings) {
                         .setBlockedPartitions(verdict.blockedPartitions())
                         .setQuorumBlocked(verdict.quorumBlocked())
                         .build());
-    }
-
-    private static StopSafety.Quorum voters(QuorumDescription quorum, long nowMs) {
-        Set<Integer> voters = new HashSet<>();
-        Set<Integer> alive = new HashSet<>();
-        for (QuorumDescription.Replica voter : quorum.voters()) {
-            voters.add(voter.nodeId());
-            if (voter.nodeId() == quorum.leaderId()
-                    || (voter.lastFetchMs() >= 0 && nowMs - voter.lastFetchMs() <= SILENT_VOTER_MS)) {
-                alive.add(voter.nodeId());
-            }
-        }
-        return new StopSafety.Quorum(voters, alive);
     }
 
     /// The records that end the permissions which have expired or whose node has restarted.

@@ -16,13 +16,11 @@ import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReplicaPlacer;
-import io.moldau.metadata.quorum.QuorumDescription;
-import io.moldau.metadata.quorum.Voter;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Drains, removals and permissions to stop. Brokers 0 to 3; topic `t` has `min.insync.replicas=2`.
@@ -30,7 +28,7 @@ class BrokerModesTest {
 
     private static final Uuid TOPIC = new Uuid(70, 0);
     private static final long NOW_MS = 1_000_000;
-    private static final QuorumDescription NO_VOTERS = new QuorumDescription(9, 1, 1, List.of());
+    private static final StopSafety.Quorum NO_VOTERS = new StopSafety.Quorum(Set.of(), Set.of());
 
     private final ControllerSettings settings = ControllerSettings.DEFAULTS;
     private MetadataImage image = TestImages.apply(
@@ -69,7 +67,7 @@ class BrokerModesTest {
         return result.response();
     }
 
-    private boolean change(int broker, Action action, Voter... voters) {
+    private boolean change(int broker, Action action, Integer... voters) {
         var request = ChangeBrokerRequest.newBuilder()
                 .setBrokerId(broker)
                 .setAction(action)
@@ -77,7 +75,7 @@ class BrokerModesTest {
         return apply(ChangeBroker.plan(image, request, List.of(voters))).getChanged();
     }
 
-    private List<String> requestStop(int node, QuorumDescription quorum) {
+    private List<String> requestStop(int node, StopSafety.Quorum quorum) {
         var request = PermitStopRequest.newBuilder().setNodeId(node).build();
         return apply(new PermitStop(settings).plan(image, request, quorum, NOW_MS))
                 .getReasonsList();
@@ -130,8 +128,7 @@ class BrokerModesTest {
         partition(0, List.of(0, 1, 2), List.of(1, 2));
 
         assertThatThrownBy(() -> change(0, Action.REMOVE)).hasMessageContainingAll("1 replicas", "t-0", "drain 0");
-        assertThatThrownBy(() -> change(3, Action.REMOVE, new Voter(3, Uuid.ZERO, "h", 1)))
-                .hasMessageContaining("quorum remove 3");
+        assertThatThrownBy(() -> change(3, Action.REMOVE, 3)).hasMessageContaining("quorum remove 3");
         assertThatThrownBy(() -> change(7, Action.DRAIN)).hasMessageContaining("[0, 1, 2, 3]");
     }
 
@@ -161,13 +158,7 @@ class BrokerModesTest {
 
     @Test
     void ofThreeVotersOnlyOneMayStop() {
-        var quorum = new QuorumDescription(
-                0,
-                1,
-                1,
-                IntStream.range(0, 3)
-                        .mapToObj(id -> new QuorumDescription.Replica(id, Uuid.ZERO, 1, NOW_MS, NOW_MS))
-                        .toList());
+        var quorum = new StopSafety.Quorum(Set.of(0, 1, 2), Set.of(0, 1, 2));
 
         assertThat(requestStop(2, quorum)).isEmpty();
         assertThat(requestStop(0, quorum)).contains("the metadata quorum would have 1 of 3 voters, and needs 2");

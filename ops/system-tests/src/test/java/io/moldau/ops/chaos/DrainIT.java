@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Brokers are drained, removed and stopped by the commands, under acks=all load.
 class DrainIT {
 
-    private static final Duration SOON = Duration.ofSeconds(120);
+    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String TOPIC = "orders";
     private static final String BULK = "bulk";
     private static final int PARTITIONS = 12;
