@@ -30,6 +30,7 @@ import io.moldau.broker.lifecycle.DirectoryStamps;
 import io.moldau.broker.lifecycle.MetadataCopy;
 import io.moldau.broker.lifecycle.MetadataCopyFile;
 import io.moldau.broker.lifecycle.NodeDirectories;
+import io.moldau.broker.lifecycle.RecoveryReport;
 import io.moldau.broker.lifecycle.RegistrationGate;
 import io.moldau.broker.replica.NewReplicas;
 import io.moldau.broker.replica.RecoveryGate;
@@ -146,7 +147,7 @@ public final class BrokerAssembly {
             node.closings().add("recovery of logs", recovery::stop);
             var recovered = new RecoveryGate(recovery, loop, publishers.of(Phase.REPLICAS, Phase.COORDINATORS));
             replicas.renewLogs(recovered);
-            gated.addAll(List.of(recovered, position));
+            gated.addAll(List.of(new RecoveryReport(node.hazards()), recovered, position));
             return List.of(new RegistrationGate(node.nodeId(), storage.incarnation(), gated), registrar());
         });
     }

@@ -20,7 +20,6 @@ import io.moldau.broker.lifecycle.DirectoryStamps;
 import io.moldau.broker.lifecycle.KafkaTakeover;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.lifecycle.PositionWriter;
-import io.moldau.broker.lifecycle.RecoveryReport;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.settings.BrokerSettings;
@@ -125,7 +124,6 @@ public final class NodeAssembly {
         all.add(new AdoptionCheck(node.platform().storage(), KafkaTakeover.directories(node.config())));
         all.addAll(publishers.of(Phase.ACCESS));
         all.add(raising);
-        all.add(new RecoveryReport(node.hazards()));
         all.add(new UnreadableSettings(node.hazards()));
         all.add(node.cache());
         all.addAll(publishers.of(Phase.VISIBLE));

@@ -7,7 +7,8 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 
-/// Raises a hazard while a recovery of the quorum is unfinished. Runs on the metadata loader's thread.
+/// Raises a hazard while a recovery of the quorum is unfinished. Belongs behind the [RegistrationGate],
+/// since a starting broker replays past recoveries. Runs on the metadata loader's thread.
 public record RecoveryReport(Hazards hazards) implements MetadataPublisher {
 
     @Override

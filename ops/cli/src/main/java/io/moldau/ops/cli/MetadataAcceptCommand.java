@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "accept",
         description = {
             "Lets a stopped node accept metadata that it refuses: that of a new cluster, or of controllers that were"
-                    + " restored from an older copy. It is the last resort when the newer metadata is lost for good.",
+                    + " restored from an older copy. It is the last resort when the newer metadata is lost for good, and 'moldau quorum recover' finds no copy of it.",
             "",
             "Back up the data directories first. At its next start the node sets aside every log that the metadata"
                     + " does not know. For the other logs it applies that metadata's retention settings and leaders,"

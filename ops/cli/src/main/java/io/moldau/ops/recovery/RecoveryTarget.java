@@ -46,7 +46,7 @@ public final class RecoveryTarget implements Closeable {
             } catch (IOException e) {
                 close();
                 throw new ToolException(
-                        data + " is in use, or cannot be locked: " + e.getMessage() + ".",
+                        data + " is in use, or cannot be locked (" + e.getMessage() + ").",
                         "Stop its node first, and run the command as the user that owns the directory.");
             }
         }

@@ -3,6 +3,7 @@ package io.moldau.ops.recovery;
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.storage.NioLogStorage;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.quorum.ratis.RecoveredDirectory;
 import io.moldau.metadata.quorum.ratis.SurvivingLog;
@@ -73,7 +74,7 @@ public record Survivors(
     }
 
     private void addLog(Path directory) throws NewerFormatException {
-        attempt(directory, () -> SurvivingLog.read(directory).ifPresent(sources::add));
+        attempt(directory, () -> SurvivingLog.read(directory).ifPresent(this::add));
     }
 
     private void addCopy(Path file) throws NewerFormatException {
@@ -82,9 +83,21 @@ public record Survivors(
         }
         attempt(file, () -> {
             try (var in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
-                sources.add(MetadataCopyFormat.read(file.toString(), in));
+                add(MetadataCopyFormat.read(file.toString(), in));
             }
         });
+    }
+
+    /// Most brokers have the same metadata, which is held once.
+    private void add(RecoverySource read) {
+        MetadataImage image = sources.stream()
+                .map(RecoverySource::image)
+                .filter(known -> known.history().equals(read.image().history()) && known.sameContents(read.image()))
+                .findFirst()
+                .map(known -> known.withProvenance(read.image().provenance()))
+                .orElse(read.image());
+        sources.add(new RecoverySource(
+                read.name(), read.kind(), read.nodeId(), image, read.uncommitted(), read.corruption()));
     }
 
     private interface Reading {
