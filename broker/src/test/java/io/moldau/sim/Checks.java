@@ -114,6 +114,7 @@ final class Checks {
     /// The quorum has committed another state of a partition.
     void registered(TopicIdPartition id, PartitionRegistration now, @Nullable PartitionRegistration before) {
         if (before != null) {
+            Rebalancing.check(cluster, id, before, now);
             for (int replica : before.replicas()) {
                 if (!now.replicas().contains(replica)) {
                     logs.mirror(replica, id).takenAway();

@@ -108,6 +108,9 @@ record Scenario(
 
     static Scenario of(long seed, SplittableRandom random) {
         Scenario drawn = draw(random);
+        while (Rebalancing.isIn(seed) && drawn.brokers() < Rebalancing.BROKERS) {
+            drawn = draw(random);
+        }
         return switch (Family.of(seed)) {
             case NEMESIS -> drawn;
             case AMBUSH -> drawn.forAmbush();

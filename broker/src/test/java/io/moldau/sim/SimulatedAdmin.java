@@ -1,5 +1,9 @@
 package io.moldau.sim;
 
+import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.ControllerContext;
@@ -49,6 +53,8 @@ final class SimulatedAdmin extends SimulatedClient {
 
         record FinishRecovery() implements Task {}
 
+        record Change(int broker, ChangeBrokerRequest.Action action) implements Task {}
+
         record FromTheBeginning(String shareGroup) implements Task {}
     }
 
@@ -82,6 +88,11 @@ final class SimulatedAdmin extends SimulatedClient {
 
     void electPreferredLeaders() {
         tasks.add(new Task.ElectPreferred());
+        next();
+    }
+
+    void changeBroker(int broker, ChangeBrokerRequest.Action action) {
+        tasks.add(new Task.Change(broker, action));
         next();
     }
 
@@ -173,6 +184,15 @@ final class SimulatedAdmin extends SimulatedClient {
                             : error(failure);
                     done(task, error, Set.of());
                 });
+            }
+            case Task.Change(int broker, ChangeBrokerRequest.Action action) -> {
+                var change = ChangeBrokerRequest.newBuilder().setBrokerId(broker).setAction(action);
+                var request = OperateRequest.newBuilder()
+                        .setCall(ChangeBroker.CALL.key())
+                        .setBody(change.build().toByteString())
+                        .build();
+                var _ = ask(controller, "change broker", process -> Objects.requireNonNull(process.localController()).call(OperatorCalls.OPERATE, request))
+                        .whenComplete((response, failure) -> done(task, response == null ? error(failure) : Errors.NONE, Set.of()));
             }
             case Task.FinishRecovery() -> {
                 var request = AlterRecoveryRequest.newBuilder().setFinish(true).build();

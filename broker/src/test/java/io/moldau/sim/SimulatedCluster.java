@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.coordinator.group.Group;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.Errors;
@@ -254,6 +255,9 @@ final class SimulatedCluster {
         }
         if (lostQuorum != null) {
             lostQuorum.start();
+        }
+        if (Rebalancing.isIn(seed)) {
+            new Rebalancing(this).start();
         }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
@@ -555,6 +559,9 @@ final class SimulatedCluster {
         if (shares != null) {
             return shares;
         }
-        return admin.isDone() ? null : "the admin has tasks left";
+        if (!admin.isDone()) {
+            return "the admin has tasks left";
+        }
+        return Rebalancing.isIn(seed) ? Rebalancing.complaint(image) : null;
     }
 }

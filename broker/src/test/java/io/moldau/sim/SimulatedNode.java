@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.broker.BrokerAssembly;
 import io.moldau.broker.NodeAssembly;
 import io.moldau.broker.NodeServices;
@@ -215,7 +216,7 @@ final class SimulatedNode extends Machine {
     final class Process implements SimulatedNetwork.Server {
 
         private final NodeConfig config =
-                SimulatedSettings.config(brokerId, host, scenario, LostQuorum.isIn(cluster.seed()));
+                SimulatedSettings.config(brokerId, host, scenario, cluster.seed());
         private final SimulatedSettings settings = new SimulatedSettings(config, scenario, random.split());
         private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
@@ -303,7 +304,7 @@ final class SimulatedNode extends Machine {
                     scenario.forcing() == Scenario.Forcing.COMMITS,
                     SimulatedSettings.SESSION_MS,
                     500,
-                    new ControllerSettings.LeaderBalance(true, 4_000),
+                    new ControllerSettings.LeaderBalance(true, 4_000, Rebalancing.isIn(cluster.seed()) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS),
                     LISTENER,
                     settings.controller().features(),
                     ControllerSettings.MutationWindow.DEFAULTS);

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
@@ -30,11 +31,12 @@ final class SimulatedSettings extends BrokerSettings {
     }
 
     /// Always those of a broker: controllers are made without a listener.
-    static NodeConfig config(int nodeId, String host, Scenario scenario, boolean copiesMetadata) {
+    static NodeConfig config(int nodeId, String host, Scenario scenario, long seed) {
         return NodeConfig.fromProperties(Map.ofEntries(
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
-                set(MoldauKeys.METADATA_COPY_ENABLE.name(), copiesMetadata),
+                set(MoldauKeys.METADATA_COPY_ENABLE.name(), LostQuorum.isIn(seed)),
+                set(BalanceSettings.INTERVAL_MS, (Rebalancing.isIn(seed) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS).intervalMs()),
                 set("listeners", SimulatedNode.LISTENER + "://" + host + ":" + SimulatedNode.PORT),
                 set("controller.listener.names", "CONTROLLER"),
                 set("controller.quorum.bootstrap.servers", "node-0:9093"),

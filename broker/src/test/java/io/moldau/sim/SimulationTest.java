@@ -97,6 +97,14 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void everySeedWithDrainsAndTheBalancerHolds() throws Exception {
+        Set<String> happened = assertHold(Rebalancing.FIRST_SEED, Long.getLong("moldau.balance.seeds", LONG ? 100 : 2));
+        if (LONG) {
+            assertThat(happened).contains("drain move", "balance move", "move cancelled");
+        }
+    }
+
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
         Set<String> happened = ConcurrentHashMap.newKeySet();

@@ -34,7 +34,7 @@ public record BalanceSettings(
     public static final String INTERVAL_MS = PREFIX + "report.interval.ms";
 
     public static final BalanceSettings DEFAULTS =
-            new BalanceSettings(null, 100L << 20, 100L << 20, 256L << 10, 60_000, 86_400_000, 5_000);
+            new BalanceSettings(null, 100L << 20, 16L << 20, 256L << 10, 60_000, 86_400_000, 5_000);
 
     /// With the cluster's dynamic settings, and with a mode.
     public BalanceSettings in(MetadataImage image) {

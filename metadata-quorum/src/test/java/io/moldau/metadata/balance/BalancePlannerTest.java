@@ -50,7 +50,7 @@ class BalancePlannerTest {
 
     @Test
     void smallDifferencesAreLeftAlone() {
-        var cluster = LoadedCluster.of(3).partitions("t", 3, 20 * MIB, 1_000, 0, 1);
+        var cluster = LoadedCluster.of(3).partitions("t", 3, 5 * MIB, 1_000, 0, 1);
 
         assertThat(cluster.plan().moves()).isEmpty();
     }
