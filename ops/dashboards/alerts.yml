@@ -356,6 +356,42 @@ groups:
           summary: "Many partitions are not led by their preferred replica"
           description: "This is normal after broker restarts. A preferred leader election corrects it."
           runbook_url: "ops/docs/operations.md#moldauleadersuneven"
+      - alert: MoldauDrainBlocked
+        expr: "moldau_balance_blocked_replicas > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replicas cannot leave a draining broker"
+          description: "`moldau balance status` names the partitions, the reason and the remedy."
+          runbook_url: "ops/docs/operations.md#moldaudrainblocked"
+      - alert: MoldauSlowBroker
+        expr: "moldau_balance_slow_brokers > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A broker has given up its leaders because its disk is slow"
+          description: "`moldau balance status` shows which. Check its disks; it gets its leaders back when they are fast again."
+          runbook_url: "ops/docs/operations.md#moldauslowbroker"
+      - alert: MoldauBalancerPaused
+        expr: "moldau_balance_paused > 0 and on (instance) moldau_balance_mode{mode=~\"on|leaders\"} > 0"
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "The balancer has been paused for an hour"
+          description: "`moldau balance status` has the reason, such as a broker that is down."
+          runbook_url: "ops/docs/operations.md#moldaubalancerpaused"
+      - alert: MoldauMovesCancelled
+        expr: "increase(moldau_balance_cancelled_moves_total[30m]) > 0"
+        for: 45m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The balancer keeps cancelling moves"
+          description: "The active controller's log has the reason of each. Check the brokers that they were going to."
+          runbook_url: "ops/docs/operations.md#moldaumovescancelled"
       - alert: MoldauMetricsLeftOff
         expr: "moldau_metrics_left_off > 0"
         for: 1h

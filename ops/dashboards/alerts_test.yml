@@ -742,6 +742,84 @@ tests:
               description: "This is normal after broker restarts. A preferred leader election corrects it."
               runbook_url: "ops/docs/operations.md#moldauleadersuneven"
   - interval: 30s
+    name: MoldauDrainBlocked
+    input_series:
+      - series: "moldau_balance_blocked_replicas{instance=\"a:9644\"}"
+        values: "0x4 1x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauDrainBlocked
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauDrainBlocked
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "Replicas cannot leave a draining broker"
+              description: "`moldau balance status` names the partitions, the reason and the remedy."
+              runbook_url: "ops/docs/operations.md#moldaudrainblocked"
+  - interval: 30s
+    name: MoldauSlowBroker
+    input_series:
+      - series: "moldau_balance_slow_brokers{instance=\"a:9644\"}"
+        values: "0x4 1x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauSlowBroker
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauSlowBroker
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "A broker has given up its leaders because its disk is slow"
+              description: "`moldau balance status` shows which. Check its disks; it gets its leaders back when they are fast again."
+              runbook_url: "ops/docs/operations.md#moldauslowbroker"
+  - interval: 30s
+    name: MoldauBalancerPaused
+    input_series:
+      - series: "moldau_balance_paused{instance=\"a:9644\"}"
+        values: "0x4 1x140"
+      - series: "moldau_balance_mode{mode=\"on\",instance=\"a:9644\"}"
+        values: "1x144"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBalancerPaused
+        exp_alerts: []
+      - eval_time: 65m
+        alertname: MoldauBalancerPaused
+        exp_alerts:
+          - exp_labels:
+              severity: "info"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "The balancer has been paused for an hour"
+              description: "`moldau balance status` has the reason, such as a broker that is down."
+              runbook_url: "ops/docs/operations.md#moldaubalancerpaused"
+  - interval: 30s
+    name: MoldauMovesCancelled
+    input_series:
+      - series: "moldau_balance_cancelled_moves_total{instance=\"a:9644\"}"
+        values: "0+0x4 1+1x120"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauMovesCancelled
+        exp_alerts: []
+      - eval_time: 55m
+        alertname: MoldauMovesCancelled
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "The balancer keeps cancelling moves"
+              description: "The active controller's log has the reason of each. Check the brokers that they were going to."
+              runbook_url: "ops/docs/operations.md#moldaumovescancelled"
+  - interval: 30s
     name: MoldauMetricsLeftOff
     input_series:
       - series: "moldau_metrics_left_off{instance=\"a:9644\",what=\"groups\"}"

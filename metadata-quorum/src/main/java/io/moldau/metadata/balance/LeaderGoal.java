@@ -40,6 +40,13 @@ record LeaderGoal(boolean copies) implements Goal {
                         && partition.topic.leadersOn(to) < partition.topic.leadersOn(partition.leader()));
         reorder(cluster, candidates, mean, (partition, to) -> crossesMean(partition, to, mean));
         reorder(cluster, candidates, mean, (_, _) -> true);
+        var chains = new LeaderChains(cluster);
+        for (BrokerModel from : members.stream().sorted(Comparator.comparingInt(it -> -it.leaders)).toList()) {
+            boolean relieved = true;
+            while (relieved && from.leaders > mean * (1 + TOLERANCE / 2)) {
+                relieved = chains.relieve(from, to -> why(from, to, mean));
+            }
+        }
         if (copies) {
             moveReplicas(cluster, candidates, members, mean);
         }
@@ -91,13 +98,14 @@ record LeaderGoal(boolean copies) implements Goal {
                 .sorted(Comparator.comparingLong(partition -> partition.bytes))
                 .toList();
         for (boolean spreading : new boolean[] {true, false}) {
+            List<BrokerModel> below = members.stream().filter(broker -> broker.leaders < mean).toList();
             for (PartitionModel partition : smallestFirst) {
                 BrokerModel from = partition.leader();
                 if (!from.target || from.leaders <= mean) {
                     continue;
                 }
                 BrokerModel best = null;
-                for (BrokerModel to : members) {
+                for (BrokerModel to : below) {
                     if ((uneven.get(from.index) || uneven.get(to.index))
                             && to.leaders < mean
                             && from.leaders - to.leaders >= 2

@@ -21,22 +21,21 @@ final class PartitionLoads {
     private record Topic(long[] bytes, long[] rates) {}
 
     PartitionLoads(MetadataImage image, Collection<LoadReportRequest> reports) {
+        for (TopicImage topic : image.topics().topics()) {
+            int count = topic.partitions().size();
+            topics.put(topic.id(), new Topic(new long[count], new long[count]));
+        }
         for (LoadReportRequest report : reports) {
             for (TopicLoad load : report.getTopicsList()) {
-                TopicImage topic = image.topics().topic(MetadataRecords.uuid(load.getTopicId()));
-                if (topic != null) {
-                    add(topic, load);
-                }
+                add(topics.getOrDefault(MetadataRecords.uuid(load.getTopicId()), EMPTY), load);
             }
         }
     }
 
-    private void add(TopicImage topic, TopicLoad load) {
-        int count = topic.partitions().size();
-        Topic known = topics.computeIfAbsent(topic.id(), _ -> new Topic(new long[count], new long[count]));
+    private static void add(Topic known, TopicLoad load) {
         for (int i = 0; i < load.getPartitionsCount(); i++) {
             int partition = load.getPartitions(i);
-            if (partition >= 0 && partition < count) {
+            if (partition >= 0 && partition < known.bytes().length) {
                 known.bytes()[partition] = Math.max(known.bytes()[partition], load.getBytes(i));
                 known.rates()[partition] = Math.max(known.rates()[partition], load.getBytesPerSecond(i));
             }

@@ -72,7 +72,8 @@ public final class SlowBrokers {
             history.demotions += demoted && !history.demoted ? 1 : 0;
             history.demoted = demoted;
             int needed = HEALTHY_PROBES << Math.clamp(history.demotions - 1, 0, MAX_DOUBLINGS);
-            if (demoted && (!mode.acts() || history.healthyInARow >= needed)) {
+            // With fewer than three brokers nothing shows that it is still slow.
+            if (demoted && (!mode.acts() || cluster.brokers().size() < 3 || history.healthyInARow >= needed)) {
                 changes.put(broker.id(), false);
             }
             slow += demoted && broker.isActive() ? 1 : 0;

@@ -46,8 +46,9 @@ record ThroughputGoal(boolean copies) implements Goal {
 
         /// Makes one exchange, by preference one that copies nothing. Returns false if it finds none.
         boolean relieve(List<BrokerModel> members) {
-            List<PartitionModel> busiest =
-                    hot.partitions(it -> it.bytesPerSecond > 0 && it.freedom.allows(Freedom.LEADER));
+            // A partition that is a tiny part of the load is not worth a move.
+            long least = Math.max(1, hot.traffic / 200);
+            List<PartitionModel> busiest = hot.partitions(it -> it.traffic(true) >= least && it.freedom.allows(Freedom.LEADER));
             busiest.sort(Comparator.comparingLong(it -> -it.traffic(it.isLedBy(hot))));
             List<BrokerModel> quietest = members.stream()
                     .filter(broker -> broker.traffic < hot.traffic)
@@ -60,8 +61,7 @@ record ThroughputGoal(boolean copies) implements Goal {
             int tried = 0;
             for (PartitionModel partition : busiest) {
                 long shifted = partition.traffic(partition.isLedBy(hot)) - (copy ? 0 : partition.traffic(false));
-                // A partition that is a tiny part of the load is not worth a move.
-                if (tried == PARTITIONS_TRIED || partition.traffic(true) < hot.traffic / 200) {
+                if (tried == PARTITIONS_TRIED) {
                     return false;
                 }
                 List<BrokerModel> targets = quietest.stream()

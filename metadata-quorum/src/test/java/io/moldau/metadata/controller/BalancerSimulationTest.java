@@ -193,6 +193,19 @@ class BalancerSimulationTest {
     }
 
     @Test
+    void aReassignmentToThePresentReplicasPinsThem() {
+        var cluster = new BalancedCluster(1, 1);
+        cluster.createTopic("t", 6, 1, GIB, 0);
+        cluster.addBroker(1);
+        IntStream.range(0, 6).forEach(partition -> reassign(cluster, partition, List.of(0)));
+
+        cluster.run(70);
+
+        assertThat(cluster.status().getState()).isEqualTo("balanced");
+        assertThat(cluster.copiedBytes()).isZero();
+    }
+
+    @Test
     void aHigherReplicationFactorPinsNothing() {
         var cluster = new BalancedCluster(1, 1);
         cluster.createTopic("t", 9, 1, 0, 0);

@@ -1,5 +1,7 @@
 package io.moldau.metadata.image;
 
+import io.moldau.metadata.partition.Placed;
+import io.moldau.metadata.record.PlacedRecord;
 import com.google.protobuf.ByteString;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
@@ -172,7 +174,8 @@ public final class RandomRecords {
                             replicas.getFirst(),
                             LeaderRecoveryState.RECOVERED,
                             0,
-                            0)
+                            0,
+                            image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2) ? new Placed(PlacedRecord.Cause.MANUAL, partition) : Placed.AT_CREATION)
                     .toRecord(MetadataRecords.id(id), partition)));
         }
         return records;
@@ -244,6 +247,9 @@ public final class RandomRecords {
                             List.of(random.nextInt(BROKERS)),
                             random.nextBoolean())
                     .toRecord();
+        }
+        if (!image.features().balancesByDefault()) {
+            return MetadataRecords.balanceDefault();
         }
         BrokerMode mode = switch (random.nextInt(4)) {
             case 0 -> BrokerMode.DEFAULT;

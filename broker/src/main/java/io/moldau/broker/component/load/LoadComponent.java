@@ -35,6 +35,9 @@ public final class LoadComponent implements Component {
     /// An idle broker probes its disks once in so many intervals, to be a yardstick for the others.
     private static final int IDLE_PROBE_INTERVALS = 120;
 
+    /// Some network file systems claim 8 EiB, which would overflow a sum.
+    private static final long MAX_DISK_BYTES = 1L << 55;
+
     private final NodeContext node;
     private final LogDirs logs;
     private final PartitionRegistry partitions;
@@ -114,8 +117,8 @@ public final class LoadComponent implements Component {
         for (DirectorySpace space : logs.spaces()) {
             DirectorySpace.State state = space.state();
             if (online.contains(space.path()) && !logs.isCordoned(space.path()) && state.totalBytes() > 0) {
-                report.setDiskTotalBytes(report.getDiskTotalBytes() + state.totalBytes())
-                        .setDiskFreeBytes(report.getDiskFreeBytes() + Math.max(0, state.usableBytes()));
+                report.setDiskTotalBytes(report.getDiskTotalBytes() + Math.min(state.totalBytes(), MAX_DISK_BYTES))
+                        .setDiskFreeBytes(report.getDiskFreeBytes() + Math.clamp(state.usableBytes(), 0, MAX_DISK_BYTES));
             }
         }
         loads.addTo(report, node.image(), node.time().nanoseconds());

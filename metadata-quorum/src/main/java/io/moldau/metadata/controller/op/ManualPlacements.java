@@ -1,5 +1,9 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
+import java.util.ArrayList;
+import io.moldau.common.Errors;
+import io.moldau.metadata.balance.PartitionKey;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.image.MetadataImage;
@@ -73,8 +77,16 @@ public final class ManualPlacements {
 
     /// For the result of [AlterPartitionReassignments]. A change of the replication factor that only adds or only
     /// drops replicas is the person's while it runs, and pins nothing afterwards.
-    public static <T> ControllerResult<T> markReassigned(MetadataImage image, ControllerResult<T> result, long nowMs) {
-        return map(image, result, record -> {
+    public static ControllerResult<AlterPartitionReassignmentsResponseData> markReassigned(
+            MetadataImage image,
+            ControllerResult<AlterPartitionReassignmentsResponseData> result,
+            long nowMs) {
+        if (!isMarking(image)) {
+            return result;
+        }
+        var records = new ArrayList<>(result.records());
+        records.addAll(unchanged(image, result));
+        return map(image, ControllerResult.of(records, result.response()), record -> {
             PartitionChangeRecord change = record.getPartitionChange();
             PartitionRegistration before = Objects.requireNonNull(
                     image.topics().partition(MetadataRecords.uuid(change.getTopicId()), change.getPartitionId()));
@@ -89,9 +101,39 @@ public final class ManualPlacements {
         });
     }
 
+    /// A person who names the replicas that a partition has, or is being moved to, has chosen them too.
+    private static List<MetadataRecord> unchanged(
+            MetadataImage image,
+            ControllerResult<AlterPartitionReassignmentsResponseData> result) {
+        var seen = new HashSet<PartitionKey>();
+        for (MetadataRecord record : result.records()) {
+            PartitionChangeRecord change = record.getPartitionChange();
+            seen.add(new PartitionKey(MetadataRecords.uuid(change.getTopicId()), change.getPartitionId()));
+        }
+        var records = new ArrayList<MetadataRecord>();
+        for (var response : result.response().responses()) {
+            TopicImage topic = image.topics().topic(response.name());
+            for (var partition : response.partitions()) {
+                if (topic != null
+                        && partition.errorCode() == Errors.NONE.code()
+                        && seen.add(new PartitionKey(topic.id(), partition.partitionIndex()))) {
+                    records.add(MetadataRecords.of(PartitionChangeRecord.newBuilder()
+                            .setTopicId(MetadataRecords.id(topic.id()))
+                            .setPartitionId(partition.partitionIndex())
+                            .build()));
+                }
+            }
+        }
+        return records;
+    }
+
+    private static boolean isMarking(MetadataImage image) {
+        return image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2);
+    }
+
     private static <T> ControllerResult<T> map(
             MetadataImage image, ControllerResult<T> result, UnaryOperator<MetadataRecord> mark) {
-        return image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)
+        return isMarking(image)
                 ? new ControllerResult<>(
                         result.records().stream().map(mark).toList(), result.response(), result.atomic())
                 : result;

@@ -196,6 +196,7 @@ public final class Diagnosis {
             findings.addAll(dropped(node));
             findings.addAll(full(node));
             findings.addAll(uncleanable(node));
+            findings.addAll(BalanceFindings.of(node.metrics()));
             OptionalDouble openFiles = node.metrics().value("process_files_open_files");
             OptionalDouble mostFiles = node.metrics().value("process_files_max_files");
             if (mostFiles.isPresent() && openFiles.isPresent()) {

@@ -123,6 +123,8 @@ class DiskFaultsIT {
         var random = new Random(seed);
         var disks = new WatchedCluster(folder);
         var plan = disks.plan()
+                // Its disk probe would use up faults that are meant for the logs.
+                .with("moldau.balance.mode", "off")
                 .directories(2)
                 .with("moldau.durability", "flushed")
                 // So that files are opened and renamed all the time.

@@ -41,7 +41,7 @@ public enum FileFormat {
     RATIS("raft-meta(\\.conf)?|in_use\\.lock|snapshot\\.\\d+_\\d+\\.md5", 0, 0),
     /// Files whose content is never read.
     MARKER(
-            "\\.lock|\\.moldau-reserve(-last)?|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order",
+            "\\.lock|\\.moldau-(reserve(-last)?|probe)|(recovering|founder|superseded)\\.mark|(found|resume|stop)\\.order",
             0,
             0);
 

@@ -1,0 +1,31 @@
+package io.moldau.broker.replica;
+
+import java.util.stream.IntStream;
+import io.moldau.testing.MockTime;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ProduceLatencyTest {
+
+    private final MockTime time = new MockTime();
+    private final ProduceLatency latency = new ProduceLatency(time);
+
+    private void respondAfter(int millis) {
+        long received = time.nanoseconds();
+        time.advanceMillis(millis);
+        latency.responded(received);
+        time.advanceMillis(10);
+    }
+
+    @Test
+    void theP95IgnoresRareOutliersAndNeedsTenSamples() {
+        IntStream.range(0, 9).forEach(_ -> respondAfter(2));
+        assertThat(latency.takeP95()).isZero();
+
+        IntStream.range(0, 90).forEach(_ -> respondAfter(2));
+        respondAfter(500);
+
+        assertThat(latency.takeP95()).isEqualTo(2_000);
+        assertThat(latency.takeP95()).isZero();
+    }
+}
