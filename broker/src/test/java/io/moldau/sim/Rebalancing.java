@@ -1,21 +1,21 @@
 package io.moldau.sim;
 
+import io.moldau.common.TopicIdPartition;
 import io.moldau.metadata.balance.BalancePlanner;
 import io.moldau.metadata.balance.BalanceSettings;
+import io.moldau.metadata.balance.Move;
+import io.moldau.metadata.balance.PlanInput;
 import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.PlacedRecord.Cause;
 import java.util.List;
 import java.util.Map;
-import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.balance.Move;
-import org.jspecify.annotations.Nullable;
-import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.metadata.balance.PlanInput;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import io.moldau.common.TopicIdPartition;
-import io.moldau.metadata.record.PlacedRecord.Cause;
+import org.jspecify.annotations.Nullable;
 
 /// Seeds in which the balancer acts within seconds, and an operator drains one of four brokers after the other,
 /// while the [Nemesis] causes its faults.
@@ -35,7 +35,8 @@ final class Rebalancing {
     Rebalancing(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.scheduler().split();
-        this.endNanos = cluster.scheduler().now() + TimeUnit.SECONDS.toNanos(cluster.scenario().faultSeconds());
+        this.endNanos = cluster.scheduler().now()
+                + TimeUnit.SECONDS.toNanos(cluster.scenario().faultSeconds());
     }
 
     static boolean isIn(long seed) {
@@ -43,14 +44,16 @@ final class Rebalancing {
     }
 
     void start() {
-        cluster.scheduler().after(TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_000, 6_000)), null, "drain", this::next);
+        cluster.scheduler()
+                .after(TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_000, 6_000)), null, "drain", this::next);
     }
 
     private void next() {
         if (cluster.scheduler().now() >= endNanos) {
             return;
         }
-        List<BrokerRegistration> brokers = List.copyOf(cluster.checks().metadata().image().cluster().brokers());
+        List<BrokerRegistration> brokers =
+                List.copyOf(cluster.checks().metadata().image().cluster().brokers());
         if (draining >= 0) {
             cluster.admin().changeBroker(draining, ChangeBrokerRequest.Action.UNDRAIN);
             draining = -1;
@@ -62,7 +65,8 @@ final class Rebalancing {
     }
 
     /// The start, the end and the cancellation of a move leave `min.insync.replicas` in sync where so many were.
-    static void check(SimulatedCluster cluster, TopicIdPartition id, PartitionRegistration before, PartitionRegistration now) {
+    static void check(
+            SimulatedCluster cluster, TopicIdPartition id, PartitionRegistration before, PartitionRegistration now) {
         if (!now.placed().byBalancer() || before.isReassigning() == now.isReassigning()) {
             return;
         }
@@ -74,14 +78,19 @@ final class Rebalancing {
         if (!now.isReassigning()) {
             boolean completed = now.replicas().containsAll(before.addingReplicas());
             String kind = now.placed().cause() == Cause.DRAIN ? "drain move" : "balance move";
-            cluster.log().note(null, completed ? kind : "move cancelled", id.topicPartition().toString());
+            cluster.log()
+                    .note(
+                            null,
+                            completed ? kind : "move cancelled",
+                            id.topicPartition().toString());
         }
     }
 
     /// Null if every replica of a draining broker has left, or has a reason to stay.
     static @Nullable String complaint(MetadataImage image) {
         var input = new PlanInput(image, Map.of(), SETTINGS, 0, true, Set.of(), Set.of());
-        List<Move> moves = BalancePlanner.plan(input, BalancePlanner.Scope.DRAINS).moves();
+        List<Move> moves =
+                BalancePlanner.plan(input, BalancePlanner.Scope.DRAINS).moves();
         return moves.isEmpty() ? null : "a drain has not moved " + moves.getFirst();
     }
 }

@@ -1,15 +1,15 @@
 package io.moldau.sim;
 
-import io.moldau.metadata.controller.op.ChangeBroker;
-import io.moldau.metadata.message.ChangeBrokerRequest;
-import io.moldau.metadata.message.OperateRequest;
-import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.controller.op.AlterRecovery;
+import io.moldau.metadata.controller.op.ChangeBroker;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.message.AlterRecoveryRequest;
+import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.metadata.message.OperateRequest;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -186,13 +186,19 @@ final class SimulatedAdmin extends SimulatedClient {
                 });
             }
             case Task.Change(int broker, ChangeBrokerRequest.Action action) -> {
-                var change = ChangeBrokerRequest.newBuilder().setBrokerId(broker).setAction(action);
+                var change =
+                        ChangeBrokerRequest.newBuilder().setBrokerId(broker).setAction(action);
                 var request = OperateRequest.newBuilder()
                         .setCall(ChangeBroker.CALL.key())
                         .setBody(change.build().toByteString())
                         .build();
-                var _ = ask(controller, "change broker", process -> Objects.requireNonNull(process.localController()).call(OperatorCalls.OPERATE, request))
-                        .whenComplete((response, failure) -> done(task, response == null ? error(failure) : Errors.NONE, Set.of()));
+                var _ = ask(
+                                controller,
+                                "change broker",
+                                process -> Objects.requireNonNull(process.localController())
+                                        .call(OperatorCalls.OPERATE, request))
+                        .whenComplete((response, failure) ->
+                                done(task, response == null ? error(failure) : Errors.NONE, Set.of()));
             }
             case Task.FinishRecovery() -> {
                 var request = AlterRecoveryRequest.newBuilder().setFinish(true).build();

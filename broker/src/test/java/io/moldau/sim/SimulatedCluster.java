@@ -1,6 +1,5 @@
 package io.moldau.sim;
 
-import io.moldau.broker.coordinator.group.Group;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.Errors;

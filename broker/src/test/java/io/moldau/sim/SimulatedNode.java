@@ -1,6 +1,5 @@
 package io.moldau.sim;
 
-import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.broker.BrokerAssembly;
 import io.moldau.broker.NodeAssembly;
 import io.moldau.broker.NodeServices;
@@ -24,6 +23,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.channel.LocalNodeToController;
 import io.moldau.metadata.channel.MetadataFetchService;
 import io.moldau.metadata.channel.NodeToController;
@@ -215,8 +215,7 @@ final class SimulatedNode extends Machine {
     /// One run of the node.
     final class Process implements SimulatedNetwork.Server {
 
-        private final NodeConfig config =
-                SimulatedSettings.config(brokerId, host, scenario, cluster.seed());
+        private final NodeConfig config = SimulatedSettings.config(brokerId, host, scenario, cluster.seed());
         private final SimulatedSettings settings = new SimulatedSettings(config, scenario, random.split());
         private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
@@ -304,7 +303,10 @@ final class SimulatedNode extends Machine {
                     scenario.forcing() == Scenario.Forcing.COMMITS,
                     SimulatedSettings.SESSION_MS,
                     500,
-                    new ControllerSettings.LeaderBalance(true, 4_000, Rebalancing.isIn(cluster.seed()) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS),
+                    new ControllerSettings.LeaderBalance(
+                            true,
+                            4_000,
+                            Rebalancing.isIn(cluster.seed()) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS),
                     LISTENER,
                     settings.controller().features(),
                     ControllerSettings.MutationWindow.DEFAULTS);

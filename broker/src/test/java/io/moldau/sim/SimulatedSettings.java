@@ -1,6 +1,5 @@
 package io.moldau.sim;
 
-import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
@@ -10,6 +9,7 @@ import io.moldau.broker.replica.TopicSettings;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.log.clean.CleanerConfig;
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.image.ConfigurationsImage;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -36,7 +36,9 @@ final class SimulatedSettings extends BrokerSettings {
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
                 set(MoldauKeys.METADATA_COPY_ENABLE.name(), LostQuorum.isIn(seed)),
-                set(BalanceSettings.INTERVAL_MS, (Rebalancing.isIn(seed) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS).intervalMs()),
+                set(
+                        BalanceSettings.INTERVAL_MS,
+                        (Rebalancing.isIn(seed) ? Rebalancing.SETTINGS : BalanceSettings.DEFAULTS).intervalMs()),
                 set("listeners", SimulatedNode.LISTENER + "://" + host + ":" + SimulatedNode.PORT),
                 set("controller.listener.names", "CONTROLLER"),
                 set("controller.quorum.bootstrap.servers", "node-0:9093"),

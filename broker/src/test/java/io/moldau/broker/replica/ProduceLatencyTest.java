@@ -1,9 +1,10 @@
 package io.moldau.broker.replica;
 
-import java.util.stream.IntStream;
-import io.moldau.testing.MockTime;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.testing.MockTime;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ProduceLatencyTest {
 

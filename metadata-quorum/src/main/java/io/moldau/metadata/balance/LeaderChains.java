@@ -1,13 +1,13 @@
 package io.moldau.metadata.balance;
 
+import io.moldau.metadata.balance.PartitionModel.Freedom;
+import io.moldau.metadata.balance.PartitionModel.Why;
 import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.function.Function;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.moldau.metadata.balance.PartitionModel.Freedom;
-import io.moldau.metadata.balance.PartitionModel.Why;
+import java.util.function.Function;
 
 /// Passes leadership between brokers that share no suitable partition, through brokers in between: each of those
 /// takes one partition and gives another away.
@@ -32,7 +32,8 @@ final class LeaderChains {
         visited.set(from.index);
         while (!open.isEmpty()) {
             BrokerModel giver = open.removeFirst();
-            for (PartitionModel partition : giver.partitions(it -> it.isLedBy(giver) && it.freedom.allows(Freedom.LEADER))) {
+            for (PartitionModel partition :
+                    giver.partitions(it -> it.isLedBy(giver) && it.freedom.allows(Freedom.LEADER))) {
                 for (BrokerModel taker : partition.replicas) {
                     if (!taker.leads || visited.get(taker.index)) {
                         continue;

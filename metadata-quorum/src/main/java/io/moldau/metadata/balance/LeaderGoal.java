@@ -41,7 +41,9 @@ record LeaderGoal(boolean copies) implements Goal {
         reorder(cluster, candidates, mean, (partition, to) -> crossesMean(partition, to, mean));
         reorder(cluster, candidates, mean, (_, _) -> true);
         var chains = new LeaderChains(cluster);
-        for (BrokerModel from : members.stream().sorted(Comparator.comparingInt(it -> -it.leaders)).toList()) {
+        for (BrokerModel from : members.stream()
+                .sorted(Comparator.comparingInt(it -> -it.leaders))
+                .toList()) {
             boolean relieved = true;
             while (relieved && from.leaders > mean * (1 + TOLERANCE / 2)) {
                 relieved = chains.relieve(from, to -> why(from, to, mean));
@@ -98,7 +100,8 @@ record LeaderGoal(boolean copies) implements Goal {
                 .sorted(Comparator.comparingLong(partition -> partition.bytes))
                 .toList();
         for (boolean spreading : new boolean[] {true, false}) {
-            List<BrokerModel> below = members.stream().filter(broker -> broker.leaders < mean).toList();
+            List<BrokerModel> below =
+                    members.stream().filter(broker -> broker.leaders < mean).toList();
             for (PartitionModel partition : smallestFirst) {
                 BrokerModel from = partition.leader();
                 if (!from.target || from.leaders <= mean) {

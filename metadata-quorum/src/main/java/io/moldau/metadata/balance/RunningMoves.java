@@ -42,12 +42,14 @@ public final class RunningMoves {
         private final String reason;
         private final List<Integer> target;
         private final long bytes;
+        private final int added;
         private long copied;
         private long progressMs;
         private long targetsUpMs;
 
         /// @param bytes of one replica; -1 if unknown
-        Running(String reason, List<Integer> target, long bytes, long nowMs) {
+        Running(String reason, List<Integer> target, long bytes, int added, long nowMs) {
+            this.added = added;
             this.reason = reason;
             this.target = target;
             this.bytes = bytes;
@@ -69,7 +71,7 @@ public final class RunningMoves {
             topic.partitions().forEach((number, partition) -> {
                 if (partition.isBalancing()) {
                     var running =
-                            new Running("started by an earlier controller", partition.targetReplicas(), -1, nowMs);
+                            new Running("started by an earlier controller", partition.targetReplicas(), -1, 1, nowMs);
                     moves.putIfAbsent(new PartitionKey(topic.id(), number), running);
                 }
             });
@@ -77,7 +79,14 @@ public final class RunningMoves {
     }
 
     public void started(Move move, LoadReports reports, long nowMs) {
-        moves.put(move.key(), new Running(move.reason(), move.to(), size(move, reports), nowMs));
+        moves.put(
+                move.key(),
+                new Running(
+                        move.reason(),
+                        move.to(),
+                        size(move, reports),
+                        move.added().size(),
+                        nowMs));
     }
 
     private static long size(Move move, LoadReports reports) {
@@ -106,7 +115,7 @@ public final class RunningMoves {
                     && partition.placed().byBalancer()
                     && partition.replicas().equals(move.target)) {
                 completed++;
-                completedBytes += Math.max(move.bytes, move.copied);
+                completedBytes += Math.max(move.bytes * move.added, move.copied);
                 review.completed().add(entry.getKey());
             }
             return true;

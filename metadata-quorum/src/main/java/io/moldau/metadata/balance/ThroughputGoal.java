@@ -48,7 +48,8 @@ record ThroughputGoal(boolean copies) implements Goal {
         boolean relieve(List<BrokerModel> members) {
             // A partition that is a tiny part of the load is not worth a move.
             long least = Math.max(1, hot.traffic / 200);
-            List<PartitionModel> busiest = hot.partitions(it -> it.traffic(true) >= least && it.freedom.allows(Freedom.LEADER));
+            List<PartitionModel> busiest =
+                    hot.partitions(it -> it.traffic(true) >= least && it.freedom.allows(Freedom.LEADER));
             busiest.sort(Comparator.comparingLong(it -> -it.traffic(it.isLedBy(hot))));
             List<BrokerModel> quietest = members.stream()
                     .filter(broker -> broker.traffic < hot.traffic)

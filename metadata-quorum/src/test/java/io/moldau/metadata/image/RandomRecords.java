@@ -1,7 +1,5 @@
 package io.moldau.metadata.image;
 
-import io.moldau.metadata.partition.Placed;
-import io.moldau.metadata.record.PlacedRecord;
 import com.google.protobuf.ByteString;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
@@ -13,12 +11,14 @@ import io.moldau.common.acl.ResourceType;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.partition.Placed;
 import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
+import io.moldau.metadata.record.PlacedRecord;
 import io.moldau.metadata.record.ProducerIdsRecord;
 import io.moldau.metadata.record.RemoveAccessControlEntryRecord;
 import io.moldau.metadata.record.RemoveDelegationTokenRecord;
@@ -175,7 +175,9 @@ public final class RandomRecords {
                             LeaderRecoveryState.RECOVERED,
                             0,
                             0,
-                            image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2) ? new Placed(PlacedRecord.Cause.MANUAL, partition) : Placed.AT_CREATION)
+                            image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_2)
+                                    ? new Placed(PlacedRecord.Cause.MANUAL, partition)
+                                    : Placed.AT_CREATION)
                     .toRecord(MetadataRecords.id(id), partition)));
         }
         return records;

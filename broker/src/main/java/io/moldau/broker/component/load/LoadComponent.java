@@ -29,9 +29,6 @@ public final class LoadComponent implements Component {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoadComponent.class);
 
-    /// Write rates are averaged over so many report intervals.
-    private static final int SMOOTHING_INTERVALS = 6;
-
     /// An idle broker probes its disks once in so many intervals, to be a yardstick for the others.
     private static final int IDLE_PROBE_INTERVALS = 120;
 
@@ -59,7 +56,7 @@ public final class LoadComponent implements Component {
         this.brokerEpoch = brokerEpoch;
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(BalanceKeys.INTERVAL_MS));
         this.threads = node.tasks().pool("load-report", 2);
-        this.loads = new ReplicaLoads(partitions, SMOOTHING_INTERVALS * intervalNanos);
+        this.loads = new ReplicaLoads(partitions, intervalNanos);
         this.probe = new DiskProbe(node.platform().storage(), node.time(), this::execute);
         // Until the controller has named a rate.
         partitions.balanceThrottle().limit(node.config().get(BalanceKeys.MAX_BYTES_PER_SECOND) / 4);
@@ -118,7 +115,8 @@ public final class LoadComponent implements Component {
             DirectorySpace.State state = space.state();
             if (online.contains(space.path()) && !logs.isCordoned(space.path()) && state.totalBytes() > 0) {
                 report.setDiskTotalBytes(report.getDiskTotalBytes() + Math.min(state.totalBytes(), MAX_DISK_BYTES))
-                        .setDiskFreeBytes(report.getDiskFreeBytes() + Math.clamp(state.usableBytes(), 0, MAX_DISK_BYTES));
+                        .setDiskFreeBytes(
+                                report.getDiskFreeBytes() + Math.clamp(state.usableBytes(), 0, MAX_DISK_BYTES));
             }
         }
         loads.addTo(report, node.image(), node.time().nanoseconds());

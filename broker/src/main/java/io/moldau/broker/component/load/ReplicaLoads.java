@@ -22,15 +22,15 @@ import java.util.Map;
 final class ReplicaLoads {
 
     private final PartitionRegistry partitions;
-    private final long smoothingNanos;
+    private final long intervalNanos;
     private Map<PartitionKey, WriteRate> rates = Map.of();
     private boolean written;
 
     private record Load(PartitionKey key, long bytes, long bytesPerSecond) {}
 
-    ReplicaLoads(PartitionRegistry partitions, long smoothingNanos) {
+    ReplicaLoads(PartitionRegistry partitions, long intervalNanos) {
         this.partitions = partitions;
-        this.smoothingNanos = smoothingNanos;
+        this.intervalNanos = intervalNanos;
     }
 
     void addTo(LoadReportRequest.Builder report, MetadataImage image, long nowNanos) {
@@ -50,11 +50,10 @@ final class ReplicaLoads {
             // A replica that catches up writes faster than its clients do.
             if (registration.isr().contains(localId)) {
                 WriteRate last = rates.get(key);
-                WriteRate now =
-                        last == null ? WriteRate.first(log, nowNanos) : last.next(log, nowNanos, smoothingNanos);
+                WriteRate now = last == null ? WriteRate.first(log, nowNanos) : last.next(log, nowNanos, intervalNanos);
                 written |= last == null || last.endOffset() != now.endOffset();
                 next.put(key, now);
-                rate = Math.max(0, Math.round(now.bytesPerSecond()));
+                rate = now.bytesPerSecond();
             }
             (registration.addingReplicas().contains(localId) ? copies : replicas)
                     .add(new Load(key, log.sizeInBytes(), rate));

@@ -4,24 +4,37 @@ import io.moldau.log.LogView;
 
 /// The smoothed write rate of one log, from its size and offsets at each report. Pure.
 ///
-/// @param bytesPerSecond negative until the log has been seen twice
-record WriteRate(long atNanos, long sizeBytes, long startOffset, long endOffset, double bytesPerSecond) {
+/// @param average in bytes per second; negative until the log has been seen twice
+/// @param recent the same over a much shorter time
+record WriteRate(long atNanos, long sizeBytes, long startOffset, long endOffset, double average, double recent) {
+
+    /// The time constant of the average, in report intervals; that of the recent rate is one.
+    private static final int AVERAGE_INTERVALS = 6;
 
     static WriteRate first(LogView log, long nowNanos) {
-        return new WriteRate(nowNanos, log.sizeInBytes(), log.logStartOffset(), log.logEndOffset(), -1);
+        return new WriteRate(nowNanos, log.sizeInBytes(), log.logStartOffset(), log.logEndOffset(), -1, -1);
     }
 
-    /// @param smoothingNanos the time constant of the average
-    WriteRate next(LogView log, long nowNanos, long smoothingNanos) {
+    WriteRate next(LogView log, long nowNanos, long intervalNanos) {
         long elapsed = Math.max(1, nowNanos - atNanos);
         double current = written(log) * 1e9 / elapsed;
-        double weight = bytesPerSecond < 0 ? 1 : 1 - Math.exp(-(double) elapsed / smoothingNanos);
+        double intervals = (double) elapsed / intervalNanos;
         return new WriteRate(
                 nowNanos,
                 log.sizeInBytes(),
                 log.logStartOffset(),
                 log.logEndOffset(),
-                bytesPerSecond + weight * (current - bytesPerSecond));
+                smoothed(average, current, intervals / AVERAGE_INTERVALS),
+                smoothed(recent, current, intervals));
+    }
+
+    private static double smoothed(double before, double current, double timeConstants) {
+        return before < 0 ? current : current + (before - current) * Math.exp(-timeConstants);
+    }
+
+    /// The recent rate caps the average, so that no partition moves for a burst that has ended.
+    long bytesPerSecond() {
+        return Math.max(0, Math.round(Math.min(average, 2 * recent)));
     }
 
     /// After retention or compaction the size says nothing, and the mean size of a record stands in.

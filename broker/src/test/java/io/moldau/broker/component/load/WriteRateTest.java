@@ -1,9 +1,10 @@
 package io.moldau.broker.component.load;
 
-import io.moldau.log.LogView;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.LogView;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 class WriteRateTest {
 
@@ -14,12 +15,12 @@ class WriteRateTest {
     }
 
     @Test
-    void growthGivesTheRateAndSilenceLetsItDecay() {
+    void growthGivesTheRateAndAnEndedBurstIsSoonForgotten() {
         WriteRate busy = WriteRate.first(log(0, 10, 1_000), 0).next(log(0, 30, 3_000), 2 * SECOND, 10 * SECOND);
-        WriteRate idle = busy.next(log(0, 30, 3_000), 12 * SECOND, 10 * SECOND);
+        WriteRate idle = busy.next(log(0, 30, 3_000), 52 * SECOND, 10 * SECOND);
 
         assertThat(busy.bytesPerSecond()).isEqualTo(1_000);
-        assertThat(idle.bytesPerSecond()).isBetween(367.0, 368.0);
+        assertThat(idle.bytesPerSecond()).isLessThan(20);
     }
 
     @Test

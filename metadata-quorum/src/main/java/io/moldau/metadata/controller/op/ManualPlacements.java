@@ -1,10 +1,8 @@
 package io.moldau.metadata.controller.op;
 
-import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
-import java.util.ArrayList;
 import io.moldau.common.Errors;
-import io.moldau.metadata.balance.PartitionKey;
 import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.balance.PartitionKey;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -16,10 +14,12 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PlacedRecord;
 import io.moldau.metadata.record.PlacedRecord.Cause;
+import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
 import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -78,9 +78,7 @@ public final class ManualPlacements {
     /// For the result of [AlterPartitionReassignments]. A change of the replication factor that only adds or only
     /// drops replicas is the person's while it runs, and pins nothing afterwards.
     public static ControllerResult<AlterPartitionReassignmentsResponseData> markReassigned(
-            MetadataImage image,
-            ControllerResult<AlterPartitionReassignmentsResponseData> result,
-            long nowMs) {
+            MetadataImage image, ControllerResult<AlterPartitionReassignmentsResponseData> result, long nowMs) {
         if (!isMarking(image)) {
             return result;
         }
@@ -103,8 +101,7 @@ public final class ManualPlacements {
 
     /// A person who names the replicas that a partition has, or is being moved to, has chosen them too.
     private static List<MetadataRecord> unchanged(
-            MetadataImage image,
-            ControllerResult<AlterPartitionReassignmentsResponseData> result) {
+            MetadataImage image, ControllerResult<AlterPartitionReassignmentsResponseData> result) {
         var seen = new HashSet<PartitionKey>();
         for (MetadataRecord record : result.records()) {
             PartitionChangeRecord change = record.getPartitionChange();

@@ -23,7 +23,8 @@ final class BalanceFindings {
                     "'moldau balance status' shows each broker's fsync time. Leadership returns when it is normal."));
         }
         long advised = count(metrics, "moldau_balance_planned_moves");
-        if (advised > 0 && metrics.values("moldau_balance_mode").getOrDefault("advise", 0.0) > 0
+        if (advised > 0
+                && metrics.values("moldau_balance_mode").getOrDefault("advise", 0.0) > 0
                 && count(metrics, "moldau_balance_running_moves") == 0) {
             findings.add(Finding.note(
                     "The brokers are uneven: the balancer advises " + Words.count(advised, "move") + ".",

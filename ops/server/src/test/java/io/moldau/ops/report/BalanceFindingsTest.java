@@ -1,7 +1,8 @@
 package io.moldau.ops.report;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 class BalanceFindingsTest {
 
@@ -24,7 +25,8 @@ class BalanceFindingsTest {
 
     @Test
     void movesThatTheBalancerWillMakeAreNoFinding() {
-        assertThat(BalanceFindings.of(new Scraped("moldau_balance_mode{mode=\"on\"} 1\nmoldau_balance_planned_moves 3\n")))
+        assertThat(BalanceFindings.of(
+                        new Scraped("moldau_balance_mode{mode=\"on\"} 1\nmoldau_balance_planned_moves 3\n")))
                 .isEmpty();
     }
 }

@@ -1,34 +1,35 @@
 package io.moldau.ops.balance;
 
-import java.util.Arrays;
-import io.moldau.testing.Await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.HashMap;
-import java.io.InputStream;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.moldau.testing.LongForm;
-import java.util.stream.LongStream;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.io.PrintWriter;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import java.io.StringWriter;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.moldau.ops.safety.TextClients;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.moldau.ops.cli.Tool;
 import io.moldau.ops.chaos.cluster.Subject;
-import org.apache.kafka.common.TopicPartition;
+import io.moldau.ops.cli.Tool;
+import io.moldau.ops.safety.TextClients;
+import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Three skewed brokers and a fourth, under load.
 @LongForm(shortForm = "BalancerSimulationTest")
@@ -58,7 +59,10 @@ class BalanceIT {
             IntStream.range(0, 10).forEach(partition -> recordBytes.put(new TopicPartition("steady", partition), 100));
             IntStream.range(0, 2).forEach(partition -> recordBytes.put(new TopicPartition("hot", partition), 5_000));
             try (var load = new TimedLoad(cluster.bootstrap(), recordBytes)) {
-                cluster.await("advice", Duration.ofMinutes(2), () -> moldau(cluster, "balance status").contains("Advises"));
+                cluster.await(
+                        "advice",
+                        Duration.ofMinutes(2),
+                        () -> moldau(cluster, "balance status").contains("Advises"));
                 Await.pass(Duration.ofSeconds(10));
                 var _ = load.takeP99Ms();
                 Await.pass(Duration.ofSeconds(20));
@@ -72,23 +76,34 @@ class BalanceIT {
                 double seconds = (System.nanoTime() - start) / 1e9;
                 double during = load.takeP99Ms();
 
-                long[] leaders = cluster.view().leaderships(TOPICS).values().stream().mapToLong(it -> it).toArray();
+                long[] leaders = cluster.view().leaderships(TOPICS).values().stream()
+                        .mapToLong(it -> it)
+                        .toArray();
                 long[] after = bytes(cluster);
                 double mean = LongStream.of(before).average().orElseThrow();
-                double least = LongStream.of(before).mapToDouble(it -> Math.max(0, it - mean)).sum();
+                double least = LongStream.of(before)
+                        .mapToDouble(it -> Math.max(0, it - mean))
+                        .sum();
                 double moved = number(status, "completedBytes");
                 System.out.println(moldau(cluster, "balance status"));
                 System.out.printf(
                         "BALANCE: at rest after %.0f s; leaders %s; bytes %s, before %s; moved %.2f times the least;"
                                 + " p99 %.1f ms, before %.1f ms%n",
-                        seconds, Arrays.toString(leaders), Arrays.toString(after), Arrays.toString(before), moved / least, during, baseline);
+                        seconds,
+                        Arrays.toString(leaders),
+                        Arrays.toString(after),
+                        Arrays.toString(before),
+                        moved / least,
+                        during,
+                        baseline);
                 load.verify();
                 assertBulkIsComplete(cluster);
                 assertThat(leaders).hasSize(4);
                 assertThat(spread(leaders)).as("leaders").isLessThanOrEqualTo(0.10);
                 assertThat(spread(after)).as("bytes").isLessThanOrEqualTo(0.15);
                 assertThat(moved).isLessThanOrEqualTo(1.3 * least);
-                assertThat(cluster.view().leader("hot", 0)).isNotEqualTo(cluster.view().leader("hot", 1));
+                assertThat(cluster.view().leader("hot", 0))
+                        .isNotEqualTo(cluster.view().leader("hot", 1));
                 assertThat(during).as("p99 in ms").isLessThan(2 * baseline);
             }
         }
@@ -108,7 +123,8 @@ class BalanceIT {
             String value = "x".repeat(BULK_RECORD_BYTES);
             for (int partition = 0; partition < BULK_PARTITIONS; partition++) {
                 for (int i = 0; i < bulkRecords(partition); i++) {
-                    producer.send(new ProducerRecord<>("bulk", partition, "k", value)).get();
+                    producer.send(new ProducerRecord<>("bulk", partition, "k", value))
+                            .get();
                 }
             }
         }
@@ -121,12 +137,15 @@ class BalanceIT {
     private static NewTopic assigned(String name, int partitions, List<List<Integer>> pattern) {
         return new NewTopic(
                 name,
-                IntStream.range(0, partitions).boxed().collect(Collectors.toMap(it -> it, it -> pattern.get(it % pattern.size()))));
+                IntStream.range(0, partitions)
+                        .boxed()
+                        .collect(Collectors.toMap(it -> it, it -> pattern.get(it % pattern.size()))));
     }
 
     private static void assertBulkIsComplete(ClusterProcesses cluster) {
         for (int partition = 0; partition < BULK_PARTITIONS; partition++) {
-            assertThat(TextClients.read(cluster.bootstrap(), new TopicPartition("bulk", partition), 0).size())
+            assertThat(TextClients.read(cluster.bootstrap(), new TopicPartition("bulk", partition), 0)
+                            .size())
                     .isEqualTo(bulkRecords(partition));
         }
     }
@@ -143,7 +162,10 @@ class BalanceIT {
     /// The largest distance from the mean, as a share of it.
     private static double spread(long[] values) {
         double mean = LongStream.of(values).average().orElseThrow();
-        return LongStream.of(values).mapToDouble(value -> Math.abs(value / mean - 1)).max().orElseThrow();
+        return LongStream.of(values)
+                .mapToDouble(value -> Math.abs(value / mean - 1))
+                .max()
+                .orElseThrow();
     }
 
     private static long number(String json, String field) {

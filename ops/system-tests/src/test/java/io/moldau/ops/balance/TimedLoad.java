@@ -1,17 +1,18 @@
 package io.moldau.ops.balance;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.time.Duration;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import java.util.Queue;
-import io.moldau.ops.safety.TextClients;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// An idempotent producer with acks=all that numbers the records of each partition and times each
@@ -41,7 +42,8 @@ public final class TimedLoad implements AutoCloseable {
         for (; !stopping; rounds++) {
             recordBytes.forEach((partition, bytes) -> {
                 long start = System.nanoTime();
-                var record = new ProducerRecord<>(partition.topic(), partition.partition(), "" + rounds, "x".repeat(bytes));
+                var record =
+                        new ProducerRecord<>(partition.topic(), partition.partition(), "" + rounds, "x".repeat(bytes));
                 var _ = producer.send(record, (_, failure) -> {
                     var _ = failure == null ? latencyNanos.add(System.nanoTime() - start) : failures.add(failure);
                 });
@@ -66,9 +68,11 @@ public final class TimedLoad implements AutoCloseable {
         sender.join();
         producer.flush();
         assertThat(failures).isEmpty();
-        List<String> sent = IntStream.range(0, rounds).mapToObj(Integer::toString).toList();
+        List<String> sent =
+                IntStream.range(0, rounds).mapToObj(Integer::toString).toList();
         for (TopicPartition partition : recordBytes.keySet()) {
-            assertThat(TextClients.read(bootstrap, partition, 0).stream().map(line -> line.substring(0, line.indexOf('='))))
+            assertThat(TextClients.read(bootstrap, partition, 0).stream()
+                            .map(line -> line.substring(0, line.indexOf('='))))
                     .as("%s", partition)
                     .isEqualTo(sent);
         }

@@ -1,26 +1,26 @@
 package io.moldau.ops.crash;
 
-import io.moldau.testing.Await;
-import io.moldau.ops.chaos.cluster.ClusterProcesses;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.moldau.testing.LongForm;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import io.moldau.ops.balance.TimedLoad;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.moldau.ops.balance.TimedLoad;
+import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.crash.DiskFaults.Call;
 import io.moldau.ops.crash.DiskFaults.Outcome;
 import io.moldau.ops.crash.DiskFaults.Rule;
+import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with the balancer's default settings, of which one gets 200 ms of delay on each fsync.
 @LongForm(shortForm = "BalancerSimulationTest")
@@ -39,7 +39,10 @@ class SlowBrokerIT {
         var disks = new WatchedCluster(folder);
         try (var cluster = ClusterProcesses.start(disks.plan().with("moldau.durability", "flushed"))) {
             cluster.view().createTopic("orders", PARTITIONS, Map.of());
-            cluster.await("replicas in sync", Duration.ofMinutes(1), () -> cluster.view().allInSync(TOPICS));
+            cluster.await(
+                    "replicas in sync",
+                    Duration.ofMinutes(1),
+                    () -> cluster.view().allInSync(TOPICS));
             // The harder case: the balancer itself runs on the slow disk.
             int slow = cluster.view().activeController();
             Map<TopicPartition, Integer> recordBytes = IntStream.range(0, PARTITIONS)
@@ -51,7 +54,8 @@ class SlowBrokerIT {
 
                 disks.disk(slow).faults().set(new Rule(Call.FORCE, new Outcome.Slow(200), 0, 0, "data"));
                 long start = System.nanoTime();
-                cluster.await("no leaders", Await.patienceFor(Duration.ofSeconds(30)), () -> leaders(cluster, slow) == 0);
+                cluster.await(
+                        "no leaders", Await.patienceFor(Duration.ofSeconds(30)), () -> leaders(cluster, slow) == 0);
                 double demoted = (System.nanoTime() - start) / 1e9;
                 assertThat(Await.within(Duration.ofSeconds(30), () -> leaders(cluster, slow) > 0))
                         .as("leads again while it is slow")
@@ -59,7 +63,8 @@ class SlowBrokerIT {
 
                 disks.disk(slow).faults().clear();
                 start = System.nanoTime();
-                cluster.await("its leaders", Await.patienceFor(Duration.ofSeconds(60)), () -> leaders(cluster, slow) == 2);
+                cluster.await(
+                        "its leaders", Await.patienceFor(Duration.ofSeconds(60)), () -> leaders(cluster, slow) == 2);
                 System.out.printf(
                         "SLOW BROKER: led nothing after %.1f s; led again %.1f s after the delay ended%n",
                         demoted, (System.nanoTime() - start) / 1e9);
