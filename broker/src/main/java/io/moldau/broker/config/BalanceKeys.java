@@ -4,7 +4,6 @@ import static io.moldau.common.config.ConfigKey.Importance.LOW;
 
 import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigType;
-import io.moldau.metadata.balance.BalanceMode;
 import io.moldau.metadata.balance.BalanceSettings;
 import java.util.List;
 
@@ -69,16 +68,4 @@ public final class BalanceKeys {
             KnownKey.used(INTERVAL_MS));
 
     private BalanceKeys() {}
-
-    /// Those of the node's own configuration.
-    public static BalanceSettings settings(NodeConfig config) {
-        return new BalanceSettings(
-                BalanceMode.parse(config.find(MODE)),
-                config.get(MAX_BYTES_PER_SECOND),
-                config.get(MIN_BYTES),
-                config.get(MIN_BYTES_PER_SECOND),
-                config.get(SETTLE_MS),
-                config.get(MANUAL_HOLD_MS),
-                config.get(INTERVAL_MS));
-    }
 }

@@ -43,6 +43,8 @@ import io.moldau.common.time.Time;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.space.MarkSettings;
+import io.moldau.metadata.balance.BalanceMode;
+import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TokenSettings;
 import io.moldau.metadata.image.ClientQuotasImage;
@@ -232,6 +234,17 @@ public class BrokerSettings {
                         buffers / share));
     }
 
+    private BalanceSettings balancer() {
+        return new BalanceSettings(
+                BalanceMode.parse(config.find(BalanceKeys.MODE)),
+                config.get(BalanceKeys.MAX_BYTES_PER_SECOND),
+                config.get(BalanceKeys.MIN_BYTES),
+                config.get(BalanceKeys.MIN_BYTES_PER_SECOND),
+                config.get(BalanceKeys.SETTLE_MS),
+                config.get(BalanceKeys.MANUAL_HOLD_MS),
+                config.get(BalanceKeys.INTERVAL_MS));
+    }
+
     public ControllerSettings controller() {
         return new ControllerSettings(
                 config.get(TopicDefaultKeys.NUM_PARTITIONS),
@@ -246,7 +259,7 @@ public class BrokerSettings {
                 new ControllerSettings.LeaderBalance(
                         config.get(TopicDefaultKeys.AUTO_LEADER_REBALANCE_ENABLE),
                         TimeUnit.SECONDS.toMillis(config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                        BalanceKeys.settings(config)),
+                        balancer()),
                 config.interBrokerListener(),
                 Map.of(
                         FeaturesImage.METADATA_VERSION,
