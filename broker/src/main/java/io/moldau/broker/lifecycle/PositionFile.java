@@ -30,10 +30,14 @@ public final class PositionFile {
         return readAll(storage, directory).map(Content::position);
     }
 
-    /// @param predecessors the incarnations that a recovery has replaced by that of the position
-    record Content(MetadataPosition position, List<Uuid> predecessors) {}
+    /// The incarnations that a recovery has replaced by that of the stored position.
+    static List<Uuid> predecessors(LogStorage storage, Path directory) throws IOException {
+        return readAll(storage, directory).map(Content::predecessors).orElse(List.of());
+    }
 
-    static Optional<Content> readAll(LogStorage storage, Path directory) throws IOException {
+    private record Content(MetadataPosition position, List<Uuid> predecessors) {}
+
+    private static Optional<Content> readAll(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         if (!storage.exists(file)) {
             return Optional.empty();

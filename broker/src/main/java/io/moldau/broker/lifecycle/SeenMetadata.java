@@ -39,10 +39,10 @@ public final class SeenMetadata {
         Set<Uuid> superseded = new HashSet<>();
         for (Path directory : directories) {
             try {
-                PositionFile.readAll(storage, directory).ifPresent(found -> {
-                    stored.put(directory.toAbsolutePath().normalize(), found.position());
-                    superseded.addAll(found.predecessors());
-                });
+                PositionFile.read(storage, directory)
+                        .ifPresent(
+                                found -> stored.put(directory.toAbsolutePath().normalize(), found));
+                superseded.addAll(PositionFile.predecessors(storage, directory));
             } catch (NewerFormatException e) {
                 throw new StartException(String.valueOf(e.getMessage()), e);
             } catch (IOException e) {

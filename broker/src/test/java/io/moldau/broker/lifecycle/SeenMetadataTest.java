@@ -48,6 +48,17 @@ class SeenMetadataTest {
         assertThat(seen.isCoveredBy(underAnOlderRelease, image)).isFalse();
     }
 
+    @Test
+    void aDirectoryThatMissedARecoveryDoesNotStopTheStart() throws IOException {
+        Path missed = directory("missed", ACTIVATION, 50);
+        Path joined = Files.createDirectory(data.resolve("joined"));
+        var recovered = new MetadataPosition(new Uuid(8, 8), Uuid.ZERO, 9, 900);
+        PositionFile.write(storage, joined, recovered, List.of(INCARNATION));
+
+        assertThat(SeenMetadata.read(storage, List.of(missed, joined)).position())
+                .isEqualTo(recovered);
+    }
+
     private Path directory(String name, Uuid activation, long offset) throws IOException {
         Path directory = Files.createDirectory(data.resolve(name));
         PositionFile.write(storage, directory, new MetadataPosition(INCARNATION, activation, 1, offset));
