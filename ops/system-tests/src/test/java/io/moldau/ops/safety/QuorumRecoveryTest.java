@@ -49,7 +49,8 @@ class QuorumRecoveryTest {
             String cluster = " -b " + broker.bootstrapServers();
             try (first) {
                 Await.whileTrue(() -> !Files.exists(copy));
-                Volumes.copy(lost, stale);
+                // The other files of a running controller come and go.
+                Volumes.copy(lost.resolve("__cluster_metadata/raft"), Files.createDirectory(stale.resolve("raft")));
                 succeed("topics create young" + cluster);
                 succeed("topics create doomed" + cluster);
                 producer.send(new ProducerRecord<>("doomed", 0, "k", "kept")).get();
