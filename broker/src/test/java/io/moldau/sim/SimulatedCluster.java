@@ -257,6 +257,7 @@ final class SimulatedCluster {
         }
         if (Rebalancing.isIn(seed)) {
             new Rebalancing(this).start();
+            new SafeStops(this).start();
         }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);

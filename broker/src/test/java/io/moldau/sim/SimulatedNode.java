@@ -320,7 +320,12 @@ final class SimulatedNode extends Machine {
                     random.split(),
                     ConfigValidator.acceptAll(),
                     TopicConfigDescriber.none(),
-                    ControllerMetrics.NONE,
+                    new ControllerMetrics() {
+                        @Override
+                        public void silentBrokerFenced(int brokerId) {
+                            cluster.log().note(SimulatedNode.this, "silent broker fenced", "", brokerId);
+                        }
+                    },
                     faults,
                     (listener, timeoutMs) ->
                             cluster.network().probe(SimulatedNode.this, cluster.nodeOf(listener.host()), timeoutMs),

@@ -48,6 +48,7 @@ final class SimulatedSettings extends BrokerSettings {
                         SimulatedNode.DISK + (scenario.directories() > 1 ? "," + SimulatedNode.SECOND_DISK : "")),
                 set("broker.heartbeat.interval.ms", 400),
                 set("broker.session.timeout.ms", SESSION_MS),
+                set("moldau.broker.silence.timeout.ms", 1_000),
                 set("initial.broker.registration.timeout.ms", 600_000),
                 set("request.timeout.ms", 2_000),
                 set("replica.lag.time.max.ms", 1_500),

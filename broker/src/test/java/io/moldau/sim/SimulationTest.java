@@ -42,6 +42,7 @@ class SimulationTest {
             "serves during recovery",
             "directory offline",
             "reported full",
+            "silent broker fenced",
             "replica moved",
             "compacted",
             "scrubbed");
@@ -101,7 +102,8 @@ class SimulationTest {
     void everySeedWithDrainsAndTheBalancerHolds() throws Exception {
         Set<String> happened = assertHold(Rebalancing.FIRST_SEED, Long.getLong("moldau.balance.seeds", LONG ? 100 : 2));
         if (LONG) {
-            assertThat(happened).contains("drain move", "balance move", "move cancelled");
+            assertThat(happened)
+                    .contains("drain move", "balance move", "move cancelled", "stop granted", "stop refused");
         }
     }
 
