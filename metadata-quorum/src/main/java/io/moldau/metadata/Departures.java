@@ -8,12 +8,15 @@ import io.moldau.common.time.Timer;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.quorum.MetadataQuorum;
-import io.moldau.metadata.quorum.QuorumState;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.wire.message.DescribeQuorumRequestData;
+import io.moldau.wire.message.DescribeQuorumResponseData;
+import io.moldau.wire.message.DescribeQuorumResponseData.ReplicaState;
 import io.moldau.wire.message.RemoveRaftVoterRequestData;
 import io.moldau.wire.message.RemoveRaftVoterResponseData;
 import io.moldau.wire.message.UnregisterControllerRequestData;
 import io.moldau.wire.protocol.Message;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,7 @@ final class Departures implements AutoCloseable {
     private static final long UNREGISTRATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final int nodeId;
+    private final Uuid directoryId;
     private final SurplusVoters rules;
     private final MetadataQuorum quorum;
     private final NodeToController active;
@@ -42,8 +46,15 @@ final class Departures implements AutoCloseable {
     private volatile boolean closed;
 
     Departures(
-            int nodeId, SurplusVoters rules, MetadataQuorum quorum, NodeToController active, Timer timer, Time time) {
+            int nodeId,
+            Uuid directoryId,
+            SurplusVoters rules,
+            MetadataQuorum quorum,
+            NodeToController active,
+            Timer timer,
+            Time time) {
         this.nodeId = nodeId;
+        this.directoryId = directoryId;
         this.rules = rules;
         this.quorum = quorum;
         this.active = active;
@@ -80,21 +91,52 @@ final class Departures implements AutoCloseable {
 
     /// Removes this controller from the voters if it is a surplus one.
     ///
+    /// @param joined see [QuorumObserver#leaving]
     /// @return whether it has left
-    boolean leave() {
-        QuorumState state = quorum.state();
-        if (!rules.isSurplus(nodeId, state.voters().stream().map(Voter::nodeId).toList())) {
+    boolean leave(CompletableFuture<Boolean> joined) {
+        if (rules.minimum() == 0) {
             return false;
         }
-        Voter self = state.voters().stream()
-                .filter(voter -> voter.nodeId() == nodeId)
+        long deadlineNanos = time.nanoseconds() + REMOVAL_NANOS;
+        boolean surplus = rules.isSurplus(
+                nodeId, quorum.state().voters().stream().map(Voter::nodeId).toList());
+        // The log of one that has just joined may not name it yet, so the leader's list counts.
+        CompletableFuture<Boolean> left = joined.thenCompose(newVoter -> surplus || newVoter
+                ? voters(surplus ? deadlineNanos : time.nanoseconds() + UNREGISTRATION_NANOS)
+                        .thenCompose(voters -> leave(voters, deadlineNanos))
+                : CompletableFuture.completedFuture(false));
+        return await(left, REMOVAL_NANOS, "This controller stops without leaving the quorum") && left.join();
+    }
+
+    private CompletableFuture<Boolean> leave(List<ReplicaState> voters, long deadlineNanos) {
+        if (!rules.isSurplus(
+                nodeId, voters.stream().map(ReplicaState::replicaId).toList())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        ReplicaState self = voters.stream()
+                .filter(voter -> voter.replicaId() == nodeId)
                 .findFirst()
                 .orElseThrow();
+        if (!self.replicaDirectoryId().equals(directoryId)
+                && !self.replicaDirectoryId().equals(Uuid.ZERO)) {
+            // That voter is another process, or this node's earlier disk.
+            return CompletableFuture.completedFuture(false);
+        }
         LOG.info("Leaving the metadata quorum, which has more voters than moldau.quorum.min.voters");
-        return await(
-                remove(nodeId, self.directoryId(), time.nanoseconds() + REMOVAL_NANOS),
-                REMOVAL_NANOS,
-                "This controller stops as a voter; the leader removes it if it stays away");
+        return remove(nodeId, self.replicaDirectoryId(), deadlineNanos).thenApply(_ -> true);
+    }
+
+    private CompletableFuture<List<ReplicaState>> voters(long deadlineNanos) {
+        var topic = new DescribeQuorumRequestData.TopicData()
+                .setTopicName("__cluster_metadata")
+                .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)));
+        return forward(new DescribeQuorumRequestData().setTopics(List.of(topic)), deadlineNanos)
+                .thenApply(response -> ((DescribeQuorumResponseData) response)
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst()
+                        .currentVoters());
     }
 
     /// A registration that stayed would block the next upgrade, which waits for every registered controller.

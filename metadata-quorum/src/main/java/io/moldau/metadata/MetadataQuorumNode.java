@@ -316,7 +316,8 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// @param active whichever controller is active
     public void dismiss(SurplusVoters surplus, NodeToController active, Timer timer) {
         if (config.voters().isEmpty()) {
-            var leaving = new Departures(config.nodeId(), surplus, quorum, active, timer, services.time());
+            var leaving = new Departures(
+                    config.nodeId(), directory.directoryId(), surplus, quorum, active, timer, services.time());
             departures = leaving;
             leaving.start();
         }
@@ -326,11 +327,11 @@ public final class MetadataQuorumNode implements AutoCloseable {
     /// a controller that was removed from it unregisters. Blocks for at most 17 s.
     public void takeLeave() {
         QuorumObserver following = stopping();
-        if (following != null) {
-            following.leaving();
-        }
+        CompletableFuture<Boolean> joined =
+                following == null ? CompletableFuture.completedFuture(false) : following.leaving();
         Departures leaving = departures;
-        if (leaving != null && (leaving.leave() || (quorum instanceof RatisQuorum ratis && ratis.isDismissed()))) {
+        if (leaving != null
+                && (leaving.leave(joined) || (quorum instanceof RatisQuorum ratis && ratis.isDismissed()))) {
             stopRegistering();
             leaving.unregister();
         }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Has a controller that is no voter follow the log by fetching it, as brokers do; and, if it is to join by itself,
 /// asks to be made a voter once it has the log (KIP-1186).
 ///
-/// Looks twice a second whether its node is a voter. All fields but `leaving` are its event loop's.
+/// Looks twice a second whether its node is a voter. All fields are its event loop's.
 final class QuorumObserver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumObserver.class);
@@ -67,7 +67,10 @@ final class QuorumObserver implements AutoCloseable {
     private long nextTryNanos = Long.MIN_VALUE;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private boolean closed;
-    private volatile boolean leaving;
+    private boolean leaving;
+
+    /// The last request to become a voter; true if there was one.
+    private CompletableFuture<Boolean> lastJoin = CompletableFuture.completedFuture(false);
 
     QuorumObserver(
             MetadataQuorumConfig config,
@@ -95,8 +98,15 @@ final class QuorumObserver implements AutoCloseable {
     }
 
     /// The node is stopping: it does not ask to become a voter any more. Any thread.
-    void leaving() {
-        leaving = true;
+    ///
+    /// @return completes when no such request is open, with whether there was one in this run
+    CompletableFuture<Boolean> leaving() {
+        var ended = new CompletableFuture<CompletableFuture<Boolean>>();
+        loop.execute(() -> {
+            leaving = true;
+            ended.complete(lastJoin);
+        });
+        return ended.thenCompose(join -> join);
     }
 
     private void tick() {
@@ -181,12 +191,13 @@ final class QuorumObserver implements AutoCloseable {
                         .setName("CONTROLLER")
                         .setHost(address.host())
                         .setPort(address.port())));
-        ask(request)
+        lastJoin = ask(request)
                 .thenCompose(answer -> answer instanceof AddRaftVoterResponseData added
                                 && added.errorCode() == Errors.DUPLICATE_VOTER.code()
                         ? removePredecessor()
                         : CompletableFuture.completedFuture(answer))
-                .whenComplete((answer, failure) -> loop.execute(() -> asked(answer, failure)));
+                .whenComplete((answer, failure) -> loop.execute(() -> asked(answer, failure)))
+                .handle((_, _) -> true);
     }
 
     private CompletableFuture<Message> ask(Message request) {
