@@ -24,6 +24,9 @@ final class FollowerAppends {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
+    /// A replica whose last fetch was smaller needs no turn, so that many small ones are copied together.
+    private static final int LARGE_FETCH_BYTES = 256 << 10;
+
     private final Partition partition;
     private final PartitionLog log;
 
@@ -41,6 +44,9 @@ final class FollowerAppends {
 
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
+
+    /// Of the last fetch while it was throttled.
+    private volatile int fetchedBytes;
 
     /// Where the log ended when this process found it.
     private final long endAtStart;
@@ -84,6 +90,7 @@ final class FollowerAppends {
             long leaderHighWatermark,
             FollowerCallback callback) {
         if (isThrottledFollower()) {
+            fetchedBytes = records.sizeInBytes();
             throttle().record(records.sizeInBytes());
         }
         records.retain();
@@ -127,7 +134,12 @@ final class FollowerAppends {
     }
 
     boolean isFetchThrottled() {
-        return isThrottledFollower() && throttle().isExceeded();
+        int expected = fetchedBytes;
+        return isThrottledFollower()
+                && (throttle().isExceeded()
+                        || (balancing
+                                && expected >= LARGE_FETCH_BYTES
+                                && !throttle().takeTurn(expected)));
     }
 
     long throttleOpensNanos() {

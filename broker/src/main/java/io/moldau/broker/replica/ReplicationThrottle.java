@@ -12,6 +12,8 @@ public final class ReplicationThrottle {
     /// No limit.
     public static final long UNLIMITED = Long.MAX_VALUE;
 
+    private static final long LONGEST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final LongSupplier clock;
 
     /// Guarded by itself.
@@ -21,12 +23,16 @@ public final class ReplicationThrottle {
 
     private volatile long limit = UNLIMITED;
 
+    /// Guarded by `rate`.
+    private long nextTurnNanos;
+
     /// @param clock nanoseconds, monotonic
     /// @param samples how many samples the rate is measured by (`replication.quota.window.num`)
     /// @param sampleNanos length of each (`replication.quota.window.size.seconds`)
     public ReplicationThrottle(LongSupplier clock, int samples, long sampleNanos) {
         this.clock = clock;
         this.rate = new ByteRate(samples, sampleNanos, clock.getAsLong());
+        this.nextTurnNanos = clock.getAsLong();
     }
 
     /// One that nobody sets a limit to.
@@ -47,6 +53,21 @@ public final class ReplicationThrottle {
         }
         waits.increment();
         return true;
+    }
+
+    /// Lets one replica at a time ask for about so many bytes. Otherwise all of them would ask as soon as the rate
+    /// allows it, and the large response would delay the in-sync replicas that share the fetch.
+    ///
+    /// @return false if another replica has just had its turn
+    boolean takeTurn(int bytes) {
+        synchronized (rate) {
+            long now = clock.getAsLong();
+            if (now - nextTurnNanos < 0) {
+                return false;
+            }
+            nextTurnNanos = now + Math.min(LONGEST_TURN_NANOS, (long) (bytes * 1e9 / limit));
+            return true;
+        }
     }
 
     /// How much passes now.
@@ -78,7 +99,8 @@ public final class ReplicationThrottle {
     /// When it is not exceeded any more if nothing passes until then.
     long openNanos() {
         synchronized (rate) {
-            return rate.belowNanos(limit, clock.getAsLong());
+            long below = rate.belowNanos(limit, clock.getAsLong());
+            return below - nextTurnNanos < 0 ? nextTurnNanos : below;
         }
     }
 }

@@ -30,4 +30,15 @@ class ReplicationThrottleTest {
         assertThat(throttle.isExceeded()).isFalse();
         assertThat(throttle.waits()).isEqualTo(2);
     }
+
+    @Test
+    void largeFetchesTakeTurns() {
+        throttle.limit(1_000_000);
+        assertThat(throttle.takeTurn(2_000)).isTrue();
+        assertThat(throttle.takeTurn(2_000)).isFalse();
+        assertThat(throttle.openNanos() - time.nanoseconds()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(2));
+
+        time.advanceMillis(2);
+        assertThat(throttle.takeTurn(2_000)).isTrue();
+    }
 }

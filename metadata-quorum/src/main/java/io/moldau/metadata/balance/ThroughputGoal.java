@@ -46,8 +46,12 @@ record ThroughputGoal(boolean copies) implements Goal {
 
         /// Makes one exchange, by preference one that copies nothing. Returns false if it finds none.
         boolean relieve(List<BrokerModel> members) {
-            // A partition that is a tiny part of the load is not worth a move.
-            long least = Math.max(1, hot.traffic / 200);
+            // A partition that is a tiny part of the load, or tiny beside the busiest, is not worth a move.
+            long most = hot.partitions(_ -> true).stream()
+                    .mapToLong(it -> it.traffic(it.isLedBy(hot)))
+                    .max()
+                    .orElse(0);
+            long least = Math.max(1, Math.max(hot.traffic / 200, most / 10));
             List<PartitionModel> busiest =
                     hot.partitions(it -> it.traffic(true) >= least && it.freedom.allows(Freedom.LEADER));
             busiest.sort(Comparator.comparingLong(it -> -it.traffic(it.isLedBy(hot))));

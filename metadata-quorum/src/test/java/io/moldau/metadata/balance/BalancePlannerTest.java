@@ -83,6 +83,16 @@ class BalancePlannerTest {
     }
 
     @Test
+    void quietPartitionsDoNotMoveBecauseOfOneHotPartition() {
+        var cluster = LoadedCluster.of(2)
+                .partitions("hot", 1, GIB, 10 * MIB, 0, 1)
+                .partitions("quiet", 5, GIB, MIB / 5, 0, 1)
+                .partitions("idle", 6, GIB, 0, 1, 0);
+
+        assertThat(cluster.plan().moves()).isEmpty();
+    }
+
+    @Test
     void twoReplicasInOneRackAreSpreadAndTheLeaderStays() {
         var cluster = new LoadedCluster()
                 .broker(0, "a", false)
