@@ -10,7 +10,6 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.AlterRecoveryResponse;
-import io.moldau.metadata.recovery.RecoveryProgress;
 import java.util.HashSet;
 import java.util.List;
 

@@ -84,6 +84,9 @@ class CommandJsonTest {
         ask("configs show", "topic orders");
         ask("configs unset", "topic orders segment.ms");
         ask("topics alter", "orders -p 2");
+        ask("topics alter", "--all -r 1");
+        ask("topics move", "orders 0 --replicas 1");
+        ask("brokers undrain", "1");
         ask("topics delete-records", "orders -p 0 --before-offset 0 --execute");
     }
 

@@ -1,4 +1,4 @@
-package io.moldau.metadata.recovery;
+package io.moldau.metadata.controller.op;
 
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
@@ -11,10 +11,10 @@ import java.util.TreeSet;
 ///
 /// @param waitingPartitions those that get a leader once more replicas have reported their logs
 /// @param absentBrokers the brokers of those partitions that are neither running nor skipped, ascending
-public record RecoveryProgress(int waitingPartitions, List<Integer> absentBrokers) {
+record RecoveryProgress(int waitingPartitions, List<Integer> absentBrokers) {
 
     /// Looks at every partition.
-    public static RecoveryProgress of(MetadataImage image) {
+    static RecoveryProgress of(MetadataImage image) {
         MetadataRecovery recovery = image.history().recovery();
         int waiting = 0;
         var absent = new TreeSet<Integer>();
