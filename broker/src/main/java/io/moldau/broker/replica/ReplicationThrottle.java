@@ -99,7 +99,7 @@ public final class ReplicationThrottle {
     /// When it is not exceeded any more if nothing passes until then.
     long openNanos() {
         synchronized (rate) {
-            long below = rate.belowNanos(limit, clock.getAsLong());
+            long below = rate.belowNanos((double) limit, clock.getAsLong());
             return below - nextTurnNanos < 0 ? nextTurnNanos : below;
         }
     }
