@@ -3,6 +3,8 @@ package io.moldau.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.testing.Await;
 import java.nio.file.Files;
@@ -146,6 +148,30 @@ class JoiningTest {
                     .flatExtracting(ControllerRegistration::listeners)
                     .singleElement()
                     .satisfies(listener -> assertThat(listener.port()).isEqualTo(ports.get(3)));
+        }
+    }
+
+    @Test
+    void theFirstNodeEndsIfItFoundsASecondClusterOnAnEmptyDisk() throws Exception {
+        try (TestCluster cluster = first().start()) {
+            join(cluster, 2, "controller", controller(1)).start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", client(1)))) {
+                awaitVoters(admin, 1, 2);
+            }
+            cluster.stop(1);
+
+            var faults = new FaultHandler.Recording();
+            Map<String, String> settings = Map.of(
+                    "log.dirs",
+                    data.resolve("empty").toString(),
+                    "listeners",
+                    "PLAINTEXT://" + client(1) + ",CONTROLLER://" + controller(1));
+            try (Node _ = Node.start(
+                    NodeConfig.fromProperties(settings), NodeServices.real().withFaults(faults))) {
+                Await.whileTrue(() -> faults.faults().isEmpty());
+            }
+
+            assertThat(faults.faults().getFirst().cause()).hasMessageContaining("start it with --join");
         }
     }
 

@@ -115,6 +115,7 @@ public final class Admission implements AutoCloseable {
     private final Standing standing;
     private final OwnStatus ownStatus;
     private final CloneSearch clones;
+    private final SecondCluster secondCluster;
     private final SurveySchedule surveys = new SurveySchedule();
     private final RecentLogs recentLogs = new RecentLogs();
     private final Time time;
@@ -150,6 +151,7 @@ public final class Admission implements AutoCloseable {
             ownStatus.adopted(copy);
         }
         this.clones = new CloneSearch(settings, hazards, faults);
+        this.secondCluster = new SecondCluster(settings, hazards, faults, startNanos);
         this.thread = new AdmissionThread(settings.nodeId(), this, faults);
     }
 
@@ -205,6 +207,20 @@ public final class Admission implements AutoCloseable {
     public void addressedAsVoter() {
         if (settings.listed().isEmpty()) {
             ownStatus.witnessed("the voters of an existing quorum send it messages");
+        }
+    }
+
+    /// A voter of another cluster has sent a message of Raft to the voter with this key. Never blocks.
+    public void addressedByAnotherCluster(String key) {
+        String id = Integer.toString(settings.nodeId());
+        if ((key.equals(id) || key.startsWith(id + ".")) && openRequests.tryAcquire()) {
+            thread.later(0, () -> {
+                openRequests.release();
+                MemberState state = memberState();
+                if (state != null) {
+                    secondCluster.addressed(state.voters(), time.nanoseconds());
+                }
+            });
         }
     }
 
@@ -419,6 +435,7 @@ public final class Admission implements AutoCloseable {
         if (surveys.begin(isWaiting(), state, time.nanoseconds())) {
             ask(state);
         }
+        secondCluster.poll(time.nanoseconds());
         searchClones(state);
     }
 

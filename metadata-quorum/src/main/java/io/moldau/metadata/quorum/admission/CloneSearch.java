@@ -156,13 +156,4 @@ final class CloneSearch {
                 + " ends. Do not start a copy of a controller's directory beside the original; to add a node, give it"
                 + " another node.id and a new data directory.";
     }
-
-    /// An operator's mistake, so without a stack trace.
-    private static final class Refusal extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        Refusal(String message) {
-            super(message, null, false, false);
-        }
-    }
 }

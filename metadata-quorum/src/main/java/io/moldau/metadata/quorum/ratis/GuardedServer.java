@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -200,8 +201,20 @@ final class GuardedServer {
     private void checkAddressee(RaftRpcRequestProto header) throws IOException {
         String addressee = header.getReplyId().toStringUtf8();
         if (!addressee.equals(server.getId().toString())) {
+            if (!isOwnGroup(header)) {
+                admission.addressedByAnotherCluster(addressee);
+            }
             throw new IOException("this is controller " + server.getId() + ", not " + addressee);
         }
+    }
+
+    private boolean isOwnGroup(RaftRpcRequestProto header) {
+        for (RaftGroupId group : server.getGroupIds()) {
+            if (!group.toByteString().equals(header.getRaftGroupId().getId())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Ratis sends term 0 and index 0 for an empty log.
