@@ -75,13 +75,22 @@ public record RecoverySources(List<RecoverySource> all, RecoverySource newest) {
         return brokers;
     }
 
-    /// The brokers whose copy is not among the sources. Each may have seen newer metadata.
+    /// The brokers whose copy is not among the sources, or is corrupt. Each may have seen newer metadata.
     public SortedSet<Integer> missingCopies() {
         SortedSet<Integer> missing = brokers();
-        all.stream()
-                .filter(source -> source.kind() == RecoverySource.Kind.BROKER)
-                .forEach(source -> missing.remove(source.nodeId()));
+        all.stream().filter(RecoverySources::isIntactCopy).forEach(source -> missing.remove(source.nodeId()));
         return missing;
+    }
+
+    /// Whether the newest source is corrupt and no broker's copy confirms where it ends. It may then end before
+    /// the brokers registered, so that none of them is known to be missing.
+    public boolean endsUnconfirmed() {
+        return !newest.corruption().isEmpty() && all.stream().noneMatch(RecoverySources::isIntactCopy);
+    }
+
+    private static boolean isIntactCopy(RecoverySource source) {
+        return source.kind() == RecoverySource.Kind.BROKER
+                && source.corruption().isEmpty();
     }
 
     /// The sources of other recoveries that have run beside the newest one. What only they hold is lost.

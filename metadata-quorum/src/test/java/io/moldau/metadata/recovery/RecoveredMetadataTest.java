@@ -73,6 +73,27 @@ class RecoveredMetadataTest {
     }
 
     @Test
+    void aCorruptCopyCountsAsMissing() {
+        var corrupt = new RecoverySource("copy", Kind.BROKER, 1, lost, 0, "a frame fails its checksum");
+
+        assertThat(RecoverySources.of(List.of(source(Kind.BROKER, lost), corrupt))
+                        .missingCopies())
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void theEndOfACorruptLogNeedsACopyToConfirmIt() {
+        var corrupt = new RecoverySource("log", Kind.CONTROLLER, 1, at(5, 97), 0, "entry 98 is missing");
+
+        assertThat(RecoverySources.of(List.of(corrupt)).endsUnconfirmed()).isTrue();
+        assertThat(RecoverySources.of(List.of(corrupt, source(Kind.BROKER, at(5, 95))))
+                        .endsUnconfirmed())
+                .isFalse();
+        assertThat(RecoverySources.of(List.of(source(Kind.CONTROLLER, lost))).endsUnconfirmed())
+                .isFalse();
+    }
+
+    @Test
     void sourcesOfAnotherFoundingOrBelowLevel2AreRefused() {
         MetadataImage refounded = apply(
                 lost,

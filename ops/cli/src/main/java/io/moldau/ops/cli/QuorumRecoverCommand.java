@@ -180,13 +180,17 @@ final class QuorumRecoverCommand implements Callable<Integer> {
         SortedSet<Integer> missing = sources.missingCopies();
         missing.removeAll(without);
         RecoveryRisks risks = RecoveryRisks.of(survivors, sources, without);
-        if (!missing.isEmpty() && !withoutCopies) {
-            String cause = "The metadata copies of the brokers " + missing + " are missing, and may be the newest.";
+        if ((!missing.isEmpty() || sources.endsUnconfirmed()) && !withoutCopies) {
+            String cause = missing.isEmpty()
+                    ? sources.newest().name() + " is corrupt after offset " + newest.offset()
+                            + ", and no broker's copy was read."
+                    : "The metadata copies of the brokers " + missing
+                            + " are missing or corrupt, and may be the newest.";
             String remedy = "Copy moldau-metadata-copy from each one's first log directory, which works while it runs,"
                     + " and name the files with --from. To go on without them, use --without-copies, or"
                     + " --without-broker for a broker whose data is gone.";
             if (confirm) {
-                survivors.unreadable().forEach(context::note);
+                risks.warnings().forEach(context::note);
                 throw new ToolException(cause, remedy);
             }
             context.note(cause + " " + remedy);
@@ -194,6 +198,7 @@ final class QuorumRecoverCommand implements Callable<Integer> {
         if (!confirm) {
             return new RecoveryPrintout(id, sources, risks, missing, without, null, null);
         }
+        target.checkOwner(System.getProperty("user.name", ""));
         RandomGenerator random = NodeServices.real().random();
         MetadataImage recovered =
                 RecoveredMetadata.of(sources, without, context.time().milliseconds(), random);

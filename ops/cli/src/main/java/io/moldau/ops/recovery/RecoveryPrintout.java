@@ -134,7 +134,8 @@ public record RecoveryPrintout(
                 + "  2. Running brokers join by themselves if their settings name its address. Restart the others"
                 + " with that address.\n"
                 + "  3. Check topics, their settings, ACLs and users. Then run 'moldau quorum recover --finish'.\n"
-                + "  4. Start controllers with empty directories, and add each with 'moldau quorum add ID'.";
+                + "  4. Start controllers with empty directories and --join, naming this one. Without --join, a former"
+                + " first node founds another cluster.";
     }
 
     private static String kind(RecoverySource source) {

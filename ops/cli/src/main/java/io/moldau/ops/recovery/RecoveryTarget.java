@@ -81,6 +81,20 @@ public final class RecoveryTarget implements Closeable {
         }
     }
 
+    /// Any other user than root cannot write another user's directory.
+    ///
+    /// @throws ToolException if the node could not write the files that this user creates
+    public void checkOwner(String user) throws IOException {
+        Path identity = data.resolve(IDENTITY);
+        String owner = Files.getOwner(Files.exists(identity) ? identity : data).getName();
+        if (user.equals("root") && !owner.equals(user)) {
+            throw new ToolException(
+                    data + " belongs to user " + owner
+                            + ", whose node could not write a metadata log that root creates.",
+                    "Run the command as " + owner + ", and let that user read the sources.");
+        }
+    }
+
     /// @return where the previous metadata log is now, if there was one
     public Optional<Path> install(MetadataImage image, int nodeId, RandomGenerator random) throws IOException {
         if (!Files.exists(data.resolve(IDENTITY)) && directory.nodeId() < 0) {

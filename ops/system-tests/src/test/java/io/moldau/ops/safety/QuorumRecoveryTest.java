@@ -1,6 +1,7 @@
 package io.moldau.ops.safety;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +10,7 @@ import io.moldau.common.hazard.Hazard;
 import io.moldau.metadata.recovery.MetadataCopyFormat;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.cli.Tool;
+import io.moldau.ops.recovery.RecoveryTarget;
 import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
 import java.io.IOException;
@@ -96,6 +98,19 @@ class QuorumRecoveryTest {
             }
         } finally {
             first.close();
+        }
+    }
+
+    @Test
+    void rootDoesNotRecoverTheDirectoryOfAnotherUser() throws IOException {
+        if (Files.getOwner(folder).getName().equals("root")) {
+            Files.setAttribute(folder, "unix:uid", 65_534);
+        }
+        String owner = Files.getOwner(folder).getName();
+
+        try (var target = new RecoveryTarget(folder)) {
+            target.checkOwner(owner);
+            assertThatThrownBy(() -> target.checkOwner("root")).hasMessageContaining("belongs to user " + owner);
         }
     }
 
