@@ -48,6 +48,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 public final class BrokerAssembly {
     private final NodeAssembly base;
@@ -58,6 +59,7 @@ public final class BrokerAssembly {
     private final ShareStateComponent shareState;
     private final List<Component> components;
     private final NodeView.Broker view;
+    private volatile @Nullable MetadataCopy metadataCopy;
 
     /// @param listeners as they are bound, asked for when the broker registers
     /// @param certificates judges settings that name new key stores
@@ -142,6 +144,7 @@ public final class BrokerAssembly {
             MetadataCopy copy = node.closings().opened("metadata copy", metadataCopy(stamps));
             node.tasks().every(MetadataCopyFile.RETRY_MS, "retry of the metadata copy", copy::retry);
             gated.add(copy);
+            metadataCopy = copy;
         }
         base.follow(directories, stamps, publishers, (loop, position) -> {
             node.closings().add("recovery of logs", recovery::stop);
@@ -180,6 +183,8 @@ public final class BrokerAssembly {
     /// The current values of all components' metrics.
     public void report(MetricValues metrics) {
         components.forEach(component -> component.report(metrics));
+        MetadataCopy copy = metadataCopy;
+        metrics.add("moldau_metadata_copy_outdated", copy != null && copy.isOutdated() ? 1 : 0);
     }
 
     ShareGroupState shareGroupState() {

@@ -87,6 +87,11 @@ public final class MetadataCopy implements MetadataPublisher, AutoCloseable {
         }
     }
 
+    /// Whether the last attempt to write the copy has failed. Never blocks.
+    public boolean isOutdated() {
+        return file.isFailing();
+    }
+
     private synchronized boolean hasMetadata() {
         return !latest.isEmpty();
     }

@@ -61,6 +61,10 @@ public final class MetadataCopyFile {
         return current == null;
     }
 
+    boolean isFailing() {
+        return failing;
+    }
+
     boolean needsFsync() {
         return current != null && fsyncedAppends.get() < appends.get();
     }

@@ -107,11 +107,13 @@ class MetadataCopyTest {
         publish(setting("x".repeat(20_000)));
         assertThat(read(disk.readAll(FILE)).image().sameContents(older)).isTrue();
         assertThat(disk.list(DIRECTORY)).containsExactly(MetadataCopyFormat.FILE_NAME);
+        assertThat(copy.isOutdated()).isTrue();
 
         disk.capacity(Long.MAX_VALUE);
         time.advanceMillis(6_000);
         copy.retry();
         runBackground();
+        assertThat(copy.isOutdated()).isFalse();
 
         assertIsCurrent();
     }

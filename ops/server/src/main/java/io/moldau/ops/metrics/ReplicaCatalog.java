@@ -172,6 +172,9 @@ final class ReplicaCatalog {
             "1 for each mode that a node is in: draining, removed, maintenance or slow. From the active controller.",
             "broker",
             "mode");
+    static final MetricDefinition METADATA_COPY_OUTDATED = gauge(
+            "moldau_metadata_copy_outdated",
+            "1 while this broker cannot write its copy of the metadata for `moldau quorum recover`.");
     static final MetricDefinition SILENT_PEERS = gauge(
             "moldau_replica_silent_peers", "Brokers that this one replicates with and that have stopped responding.");
     static final MetricDefinition PEER_PROBES =
@@ -195,6 +198,7 @@ final class ReplicaCatalog {
             ACTIVE_BROKERS,
             FENCED_BROKERS,
             BROKER_MODE,
+            METADATA_COPY_OUTDATED,
             SILENT_PEERS,
             PEER_PROBES);
 
