@@ -28,9 +28,10 @@ public record Placed(Cause cause, long timeMs) {
         return cause == Cause.MANUAL && timeMs != 0 && holdMs > 0 && nowMs - timeMs < holdMs;
     }
 
-    /// The number of replicas that caps `min.insync.replicas`. Those that the balancer is adding do not count:
-    /// a partition with fewer replicas than the minimum would refuse writes until the copy has caught up.
+    /// The number of replicas that caps `min.insync.replicas`. Those that are being added do not count: a partition
+    /// with fewer replicas than the minimum would refuse writes until the copy has caught up. They do count in a
+    /// reassignment from before level 2, which has no origin, because older nodes count them.
     public int countedReplicas(List<Integer> replicas, List<Integer> adding) {
-        return replicas.size() - (byBalancer() ? adding.size() : 0);
+        return replicas.size() - (cause == Cause.CREATION ? 0 : adding.size());
     }
 }

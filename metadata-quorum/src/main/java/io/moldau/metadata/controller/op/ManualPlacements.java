@@ -14,6 +14,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PlacedRecord;
 import io.moldau.metadata.record.PlacedRecord.Cause;
+import io.moldau.metadata.record.ReplicaList;
 import io.moldau.wire.message.AlterPartitionReassignmentsResponseData;
 import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -89,13 +90,19 @@ public final class ManualPlacements {
             PartitionRegistration before = Objects.requireNonNull(
                     image.topics().partition(MetadataRecords.uuid(change.getTopicId()), change.getPartitionId()));
             List<Integer> from = before.originalReplicas();
-            List<Integer> to = before.merge(change).targetReplicas();
+            PartitionRegistration after = before.merge(change);
+            List<Integer> to = after.targetReplicas();
             boolean onlyFactor = from.size() != to.size() && (to.containsAll(from) || from.containsAll(to));
             long earlierMs =
                     before.placed().cause() == Cause.MANUAL ? before.placed().timeMs() : 0;
             var placed = new Placed(Cause.MANUAL, onlyFactor ? earlierMs : nowMs);
-            return MetadataRecords.of(
-                    change.toBuilder().setPlaced(placed.toRecord()).build());
+            PartitionChangeRecord.Builder marked = change.toBuilder().setPlaced(placed.toRecord());
+            // The mark can lower the minimum ISR, and then the leader commits records that eligible leaders lack.
+            if (!after.elr().isEmpty()
+                    && after.isr().size() >= placed.countedReplicas(after.replicas(), after.addingReplicas())) {
+                marked.setEligibleLeaderReplicas(ReplicaList.getDefaultInstance());
+            }
+            return MetadataRecords.of(marked.build());
         });
     }
 
