@@ -12,22 +12,27 @@ import java.util.Set;
 /// Gives [PermitStop] the time and the state of the voters.
 record StopRequests(ControllerParts parts) implements ControllerOperation<PermitStopRequest, PermitStopResponse> {
 
-    private static final long SILENT_VOTER_MS = 3_000;
+    private static final long MAX_VOTER_LAG_MS = 3_000;
 
     @Override
     public ControllerResult<PermitStopResponse> plan(
             MetadataImage image, ControllerContext context, PermitStopRequest request) {
-        QuorumDescription quorum = parts.quorum().describe();
         long nowMs = parts.time().milliseconds();
+        return new PermitStop(parts.settings())
+                .plan(image, request, voters(parts.quorum().describe(), nowMs), nowMs);
+    }
+
+    /// A voter that responds but lacks entries cannot help to commit, so it counts as stopped.
+    static StopSafety.Quorum voters(QuorumDescription quorum, long nowMs) {
         Set<Integer> voters = new HashSet<>();
         Set<Integer> alive = new HashSet<>();
         for (QuorumDescription.Replica voter : quorum.voters()) {
             voters.add(voter.nodeId());
             if (voter.nodeId() == quorum.leaderId()
-                    || (voter.lastFetchMs() >= 0 && nowMs - voter.lastFetchMs() <= SILENT_VOTER_MS)) {
+                    || (voter.lastCaughtUpMs() >= 0 && nowMs - voter.lastCaughtUpMs() <= MAX_VOTER_LAG_MS)) {
                 alive.add(voter.nodeId());
             }
         }
-        return new PermitStop(parts.settings()).plan(image, request, new StopSafety.Quorum(voters, alive), nowMs);
+        return new StopSafety.Quorum(voters, alive);
     }
 }
