@@ -1,5 +1,7 @@
 package io.moldau.metadata.balance;
 
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
@@ -20,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the responses to operators' questions. Each visits every partition.
 public final class BalanceStatus {
@@ -208,19 +211,21 @@ public final class BalanceStatus {
     }
 
     public DrainStatusResponse ofDrain(int brokerId) {
-        List<Blocker> blockers =
-                BalancePlanner.plan(input.withDraining(brokerId), BalancePlanner.Scope.DRAINS).blockers().stream()
-                        .filter(blocker -> blocker.brokerId() == brokerId)
-                        .toList();
+        var blockers = new LinkedHashMap<String, Blocker>();
+        BalancePlanner.plan(input.withDraining(brokerId), BalancePlanner.Scope.DRAINS).blockers().stream()
+                .filter(blocker -> blocker.brokerId() == brokerId)
+                .forEach(blocker -> blockers.put(blocker.partition(), blocker));
         var response = DrainStatusResponse.newBuilder()
                 .setDraining(image.cluster().mode(brokerId).state() == BrokerMode.State.DRAINING)
-                .addAllBlockers(grouped(blockers))
-                .setBlockedReplicas(blockers.size())
                 .setThrottleBytesPerSecond(snapshot.copyBytesPerSecond());
         for (TopicImage topic : image.topics().topics()) {
             topic.partitions().forEach((number, partition) -> {
                 if (!partition.replicas().contains(brokerId)) {
                     return;
+                }
+                Blocker.Kind delay = delay(partition, brokerId);
+                if (delay != null) {
+                    blockers.computeIfAbsent(topic.name() + "-" + number, name -> new Blocker(brokerId, name, delay));
                 }
                 long left = loads.bytes(topic.id(), number);
                 if (partition.removingReplicas().contains(brokerId)) {
@@ -237,6 +242,29 @@ public final class BalanceStatus {
                         .setBytesLeft(response.getBytesLeft() + left);
             });
         }
-        return response.build();
+        if (response.getReplicas() == 0
+                && image.cluster().broker(brokerId) == null
+                && image.cluster().mode(brokerId).takesReplicas()) {
+            throw new ApiException(
+                    Errors.BROKER_ID_NOT_REGISTERED,
+                    "Broker " + brokerId + " is not registered. The brokers are "
+                            + image.cluster().brokerMap().keySet() + ".");
+        }
+        return response.addAllBlockers(grouped(List.copyOf(blockers.values())))
+                .setBlockedReplicas(blockers.size())
+                .build();
+    }
+
+    /// What holds up a replica that has, or would get, a move. The planner counts running moves as done.
+    private Blocker.@Nullable Kind delay(PartitionRegistration partition, int brokerId) {
+        if (!partition.removingReplicas().contains(brokerId)) {
+            return image.isRecoveryUnfinished() ? Blocker.Kind.RECOVERY : null;
+        }
+        if (!image.cluster().isActive(partition.leader())) {
+            return Blocker.Kind.OFFLINE;
+        }
+        return partition.targetReplicas().stream().anyMatch(id -> DrainGoal.isOffline(image.cluster(), partition, id))
+                ? Blocker.Kind.REPLICA_OFFLINE
+                : null;
     }
 }

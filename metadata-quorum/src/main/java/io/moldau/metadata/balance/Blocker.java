@@ -17,9 +17,14 @@ public record Blocker(int brokerId, String partition, Kind kind) {
                 + " broker."),
         NO_TARGET("The brokers that could take the replica are fenced, stopping, slow or cordoned. The drain goes on"
                 + " when one is available."),
-        OFFLINE("The partition has no leader to copy from. Start a broker that has its records."),
-        REPLICA_OFFLINE("Another replica is on a broker that is down. Start that broker, or drain it too."),
-        REASSIGNMENT("A manual reassignment is running. The drain goes on when it has ended or is cancelled.");
+        OFFLINE(
+                "The partition has no leader to copy from. Start a broker that has its records. If they are lost for good,"
+                        + " start it with an empty disk, or delete the topic."),
+        REPLICA_OFFLINE("Another replica is on a broker that is down, or in a failed log directory. Start or repair"
+                + " that broker, or drain it too."),
+        REASSIGNMENT("A manual reassignment is running. The drain goes on when it has ended or is cancelled."),
+        RECOVERY("Nothing moves during a recovery of the quorum. Check the cluster, then run"
+                + " 'moldau quorum recover --finish'.");
 
         private final String reason;
 

@@ -2,6 +2,8 @@ package io.moldau.metadata.balance;
 
 import io.moldau.metadata.balance.Blocker.Kind;
 import io.moldau.metadata.balance.PartitionModel.Why;
+import io.moldau.metadata.image.ClusterImage;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.PlacedRecord.Cause;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,13 +54,19 @@ final class DrainGoal implements Goal {
                 cluster.move(partition, from, to, new Why(Cause.DRAIN, "broker " + from.id + " is draining"));
             }
         }
-        if (Arrays.stream(partition.replicas).anyMatch(broker -> !broker.up)) {
+        if (Arrays.stream(partition.replicas)
+                .anyMatch(broker -> isOffline(cluster.input.image().cluster(), partition.registration, broker.id))) {
             cluster.undoTo(before);
             leaving.forEach(broker -> blocked.putIfAbsent(broker, Kind.REPLICA_OFFLINE));
         } else if (cluster.changes() > before) {
             partition.freedom = PartitionModel.Freedom.ALL;
         }
         blocked.forEach((broker, kind) -> cluster.blockers.add(new Blocker(broker.id, partition.name(), kind)));
+    }
+
+    /// Such a replica cannot join the ISR, so a move that keeps it cannot end.
+    static boolean isOffline(ClusterImage cluster, PartitionRegistration partition, int brokerId) {
+        return !cluster.isActive(brokerId) || !cluster.hasOnlineDirectory(brokerId, partition.directory(brokerId));
     }
 
     /// The obstacles that come later here are closer to a move.
