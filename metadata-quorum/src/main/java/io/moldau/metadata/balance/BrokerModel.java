@@ -49,12 +49,13 @@ final class BrokerModel {
     int leaders;
 
     /// @param metadataBytes the heap that the metadata takes on every node
-    BrokerModel(int id, int index, PlanInput input, long metadataBytes) {
+    /// @param hasRacks whether the cluster has at least two racks
+    BrokerModel(int id, int index, PlanInput input, long metadataBytes, boolean hasRacks) {
         BrokerRegistration broker = input.image().cluster().broker(id);
         LoadReportRequest report = input.reports().getOrDefault(id, LoadReportRequest.getDefaultInstance());
         this.id = id;
         this.index = index;
-        this.rack = broker == null ? null : broker.rack();
+        this.rack = broker == null || !hasRacks ? null : broker.rack();
         this.up = broker != null && broker.isActive();
         this.draining = input.isDraining(id);
         boolean healthy = up && !draining && input.image().cluster().mode(id).shouldLead();

@@ -2,6 +2,7 @@ package io.moldau.metadata.balance;
 
 import io.moldau.metadata.balance.PartitionModel.Freedom;
 import io.moldau.metadata.balance.PartitionModel.Why;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataWeight;
 import io.moldau.metadata.image.TopicImage;
@@ -46,8 +47,16 @@ final class ClusterModel {
         MetadataWeight weight = MetadataWeight.of(image);
         var ids = new TreeSet<>(image.cluster().brokerMap().keySet());
         ids.addAll(weight.replicas().keySet());
+        // With one rack there is nothing to spread over, and its replicas could not move to brokers without a rack.
+        boolean hasRacks = image.cluster().brokers().stream()
+                        .map(BrokerRegistration::rack)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1;
         for (int id : ids) {
-            var broker = new BrokerModel(id, brokers.size(), input, weight.topicBytes() + weight.otherBytes());
+            var broker =
+                    new BrokerModel(id, brokers.size(), input, weight.topicBytes() + weight.otherBytes(), hasRacks);
             brokers.add(broker);
             byId.put(id, broker);
         }

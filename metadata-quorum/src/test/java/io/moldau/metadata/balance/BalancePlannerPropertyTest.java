@@ -48,7 +48,9 @@ class BalancePlannerPropertyTest {
         PartitionRegistration partition = Objects.requireNonNull(move.key().in(input.image()));
         assertThat(move.to()).doesNotHaveDuplicates().hasSameSizeAs(move.from()).allMatch(cluster::isActive);
         assertThat(move.added()).allMatch(id -> cluster.mode(id).shouldLead());
-        assertThat(racks(cluster, move.to())).isGreaterThanOrEqualTo(racks(cluster, move.from()));
+        if (racks(cluster, List.copyOf(cluster.brokerMap().keySet())) > 1) {
+            assertThat(racks(cluster, move.to())).isGreaterThanOrEqualTo(racks(cluster, move.from()));
+        }
         assertThat(move.reason()).isNotBlank();
         assertThat(partition.isReassigning()).isFalse();
         if (move.from().stream().noneMatch(input::isDraining)) {

@@ -107,6 +107,13 @@ class BalancePlannerTest {
     }
 
     @Test
+    void theOnlyBrokerWithARackCanBeDrained() {
+        var cluster = LoadedCluster.of(2).broker(2, "a", false).drain(2).partitions("t", 1, GIB, 0, 2, 0);
+
+        assertThat(cluster.plan().moves()).extracting(Move::to).containsExactly(List.of(1, 0));
+    }
+
+    @Test
     void aFullDiskIsRelievedThoughBytesAreEven() {
         var cluster = LoadedCluster.of(2)
                 .disk(0, 100 * GIB)
