@@ -79,6 +79,12 @@ public final class SlowBrokers {
             slow += demoted && broker.isActive() ? 1 : 0;
             active += broker.isActive() ? 1 : 0;
         }
+        cluster.modeMap().forEach((id, flags) -> {
+            // No probe will clear it, and its alert would never end.
+            if (flags.slow() && cluster.broker(id) == null) {
+                changes.put(id, false);
+            }
+        });
         if (mode.acts()) {
             byBroker.entrySet().stream()
                     .filter(entry -> entry.getValue().slowInARow >= SLOW_PROBES

@@ -70,4 +70,12 @@ class SlowBrokersTest {
         assertThat(brokers.changes(cluster.image().cluster(), BalanceMode.ADVISE))
                 .containsExactly(Map.entry(2, false));
     }
+
+    @Test
+    void anUnregisteredBrokerLosesTheFlag() {
+        var cluster =
+                LoadedCluster.of(3).replay(BrokerMode.DEFAULT.withSlow(true).toRecord(7));
+
+        assertThat(probe(cluster, 1, FAST, FAST, FAST)).isEmpty();
+    }
 }
