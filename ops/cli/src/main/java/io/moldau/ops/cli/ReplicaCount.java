@@ -11,13 +11,15 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Which brokers are to have a topic's partitions when their number of replicas changes. A function.
 ///
 /// Replicas stay where they are. One that is added goes to a rack that has none yet, and there to the
-/// broker with the fewest; one that goes is the last that is in sync with nobody, else the last.
+/// broker with the fewest; one that goes is the last that is out of sync, else the last on a broker that does not
+/// serve, else the last that shares its rack, else the last.
 final class ReplicaCount {
 
     private ReplicaCount() {}
@@ -45,8 +47,11 @@ final class ReplicaCount {
                 int last = wanted.stream()
                         .filter(broker -> !partition.isr().contains(broker))
                         .reduce((_, later) -> later)
-                        .or(() -> wanted.stream()
+                        .or(() -> wanted.reversed().stream()
                                 .filter(broker -> !racks.containsKey(broker))
+                                .findFirst())
+                        .or(() -> wanted.reversed().stream()
+                                .filter(broker -> sharesRack(broker, wanted, racks))
                                 .findFirst())
                         .orElse(wanted.getLast());
                 wanted.remove((Integer) last);
@@ -70,5 +75,10 @@ final class ReplicaCount {
             }
         }
         return changes;
+    }
+
+    private static boolean sharesRack(int broker, List<Integer> replicas, Map<Integer, String> racks) {
+        return replicas.stream()
+                .anyMatch(other -> other != broker && Objects.equals(racks.get(other), racks.get(broker)));
     }
 }

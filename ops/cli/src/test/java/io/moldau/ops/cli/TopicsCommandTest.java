@@ -131,6 +131,17 @@ class TopicsCommandTest {
                 .containsValue(List.of(1, 2));
     }
 
+    @Test
+    void fewerReplicasKeepTheirRacks() {
+        List<Broker> brokers = List.of(
+                new Broker(1, "h", 1, "a", false, false),
+                new Broker(2, "h", 1, "a", false, false),
+                new Broker(3, "h", 1, "b", false, false));
+
+        assertThat(ReplicaCount.change("t", List.of(sound(0, 1, 2, 3)), brokers, 2))
+                .containsValue(List.of(1, 3));
+    }
+
     private void measure(int id) {
         var partition = new TopicPartition("orders", id);
         cluster.starts.put(partition, 10L);
