@@ -5,6 +5,7 @@ import io.moldau.metadata.image.BrokerMode;
 import io.moldau.metadata.message.ChangeBrokerRequest.Action;
 import io.moldau.metadata.message.DrainStatusResponse;
 import io.moldau.ops.report.QuorumReport;
+import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,9 +126,12 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             footer = {"", "Examples:", "  moldau brokers remove 4 --dry-run", "  moldau brokers remove 4"})
     static final class Remove extends BrokerChangeCommand {
 
+        private static final int EXIT_SECONDS = 30;
+
         @Option(
                 names = "--dry-run",
-                description = "Only show what would move and what would block; exits with 1 if something does.")
+                description =
+                        "Only show what would move and what would block; exits with 1 if the drain could not end.")
         private boolean dryRun;
 
         Remove(ToolContext context) {
@@ -139,6 +143,7 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             int id = drain.broker();
             Cluster cluster = drain.cluster();
             if (cluster.modes().getOrDefault(id, BrokerMode.DEFAULT).state() == BrokerMode.State.REMOVED) {
+                unregisterController(cluster, id, 0);
                 print(Map.of("broker", id, "removed", true), "Broker " + id + " is removed already.");
                 return DONE;
             }
@@ -157,7 +162,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
                         .note(new QuorumRemoveCommand(context())
                                 .change(cluster, QuorumStatusCommand.report(cluster, context()), id, null));
             }
+            boolean exits = isRunning(cluster, id);
             drain.change(Action.REMOVE);
+            unregisterController(cluster, id, exits ? EXIT_SECONDS : 0);
             boolean votes = cluster.quorum().voters().stream().anyMatch(voter -> voter.id() == id);
             print(
                     Map.of("broker", id, "removed", true),
@@ -169,13 +176,39 @@ abstract class BrokerChangeCommand extends ClusterCommand {
             return DONE;
         }
 
+        private static boolean isRunning(Cluster cluster, int id) {
+            return cluster.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.fenced());
+        }
+
+        /// The registration of a controller that is gone would block the next upgrade. One that still runs would
+        /// register again, so this waits for its exit.
+        private void unregisterController(Cluster cluster, int id, int seconds) {
+            for (int second = 0; cluster.quorum().addresses().containsKey(id); second++) {
+                QuorumReport quorum = QuorumStatusCommand.report(cluster, context());
+                if (quorum.voters().stream().anyMatch(voter -> voter.id() == id)) {
+                    return;
+                }
+                if (quorum.members().stream().noneMatch(member -> member.id() == id && Replacement.runs(member))) {
+                    cluster.unregisterController(id);
+                    return;
+                }
+                if (second >= seconds) {
+                    context()
+                            .note("Node " + id
+                                    + " still runs as a controller. If it stops for good, run 'moldau quorum remove "
+                                    + id + "'.");
+                    return;
+                }
+                context().machine().pause(Duration.ofSeconds(1));
+            }
+        }
+
         /// A fenced broker's node may run on as a controller alone, so it keeps its vote.
         ///
         /// @throws ToolException if it cannot leave the quorum
         private boolean losesVote(Cluster cluster, int id) {
             QuorumReport quorum = QuorumStatusCommand.report(cluster, context());
-            if (quorum.voters().stream().noneMatch(voter -> voter.id() == id)
-                    || cluster.brokers().stream().noneMatch(broker -> broker.id() == id && !broker.fenced())) {
+            if (quorum.voters().stream().noneMatch(voter -> voter.id() == id) || !isRunning(cluster, id)) {
                 return false;
             }
             if (QuorumRemoveCommand.find(quorum, id, null).directoryId().equals(Uuid.ZERO)) {

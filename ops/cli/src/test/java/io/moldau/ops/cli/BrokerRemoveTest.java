@@ -1,0 +1,85 @@
+package io.moldau.ops.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.message.ChangeBrokerRequest;
+import io.moldau.ops.report.QuorumReport.Address;
+import io.moldau.ops.report.QuorumReport.Quorum;
+import io.moldau.ops.report.QuorumReport.Replica;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/// Node 3 is an empty broker and a controller without a vote.
+class BrokerRemoveTest {
+
+    private static final long NOW_MS = 77_000_000;
+
+    private static final class Removing extends FakeCluster {
+        private int requestsUntilExit;
+        private boolean removed;
+
+        Removing(int requestsUntilExit) {
+            this.requestsUntilExit = requestsUntilExit;
+            withBrokers(3);
+        }
+
+        @Override
+        public <Q extends MessageLite, R extends MessageLite> R operate(NodeCall<Q, R> call, Q request) {
+            removed |= request instanceof ChangeBrokerRequest change
+                    && change.getAction() == ChangeBrokerRequest.Action.REMOVE;
+            try {
+                return call.parseResponse(ByteBuffer.allocate(0));
+            } catch (InvalidProtocolBufferException e) {
+                throw new AssertionError(e);
+            }
+        }
+
+        @Override
+        public Quorum quorum() {
+            requestsUntilExit -= removed ? 1 : 0;
+            return new Quorum(
+                    1,
+                    7,
+                    100,
+                    List.of(member(1, NOW_MS)),
+                    List.of(member(3, requestsUntilExit < 0 ? NOW_MS - 60_000 : NOW_MS)),
+                    Map.of(3, List.of(new Address("CONTROLLER", "node3", 9093))));
+        }
+
+        private static Replica member(int id, long heardMs) {
+            return new Replica(id, new Uuid(0, id), 100, OptionalLong.of(heardMs), OptionalLong.of(heardMs));
+        }
+
+        @Override
+        public void unregisterController(int nodeId) {
+            told.add("unregister " + nodeId + (requestsUntilExit < 0 ? "" : " while it runs"));
+        }
+    }
+
+    @Test
+    void theControllerOfARemovedNodeIsUnregisteredWhenItHasExited() {
+        var cluster = new Removing(6);
+
+        assertThat(new Typed(cluster).run("brokers remove 3")).isZero();
+
+        assertThat(cluster.told).containsExactly("unregister 3", "closed");
+    }
+
+    @Test
+    void aControllerThatKeepsRunningStaysRegistered() {
+        var cluster = new Removing(Integer.MAX_VALUE);
+        var typed = new Typed(cluster);
+
+        assertThat(typed.run("brokers remove 3")).isZero();
+
+        assertThat(cluster.told).containsExactly("closed");
+        assertThat(typed.error()).contains("moldau quorum remove 3");
+    }
+}
