@@ -180,7 +180,9 @@ final class QuorumReads {
                 current.getServerRpc() instanceof TransportRpc rpc ? rpc.progress() : Map.of();
         long now = time.milliseconds();
         var voters = new ArrayList<QuorumDescription.Replica>();
-        for (RaftPeer peer : own.getRaftConf().getCurrentPeers()) {
+        // Until a change is committed, a majority of the previous voters is needed too: a new one adds no safety yet.
+        RaftConfiguration conf = own.getRaftConf();
+        for (RaftPeer peer : conf.getPreviousPeers().isEmpty() ? conf.getCurrentPeers() : conf.getPreviousPeers()) {
             Voter voter = RatisQuorum.voter(peer);
             TransportRpc.Progress known = progress.get(voter.key());
             if (peer.getId().equals(member.selfId)) {
