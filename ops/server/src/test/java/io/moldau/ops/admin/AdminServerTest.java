@@ -57,6 +57,10 @@ class AdminServerTest {
 
     private static final List<String> MAY_BE_EMPTY = List.of(
             "observers",
+            "modes",
+            "running",
+            "planned",
+            "blockers",
             "reasons",
             "limits",
             "hazards",
@@ -109,6 +113,8 @@ class AdminServerTest {
         // Nothing is described that no answer had.
         List<String> described = new ArrayList<>();
         description.at("/components/schemas").fieldNames().forEachRemaining(described::add);
+        // A single node has no moves and no drain; BalanceAnswersTest checks these.
+        described.removeAll(List.of("Move", "Blocker"));
         assertThat(seen).containsExactlyInAnyOrderElementsOf(described);
     }
 
