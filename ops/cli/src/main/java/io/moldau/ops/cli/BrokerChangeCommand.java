@@ -128,6 +128,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
 
         private static final int EXIT_SECONDS = 30;
 
+        /// A voter that has just been removed looks silent until its first fetch as an observer.
+        private static final int FIRST_FETCH_SECONDS = 4;
+
         @Option(
                 names = "--dry-run",
                 description =
@@ -188,7 +191,9 @@ abstract class BrokerChangeCommand extends ClusterCommand {
                 if (quorum.voters().stream().anyMatch(voter -> voter.id() == id)) {
                     return;
                 }
-                if (quorum.members().stream().noneMatch(member -> member.id() == id && Replacement.runs(member))) {
+                if (second >= Math.min(seconds, FIRST_FETCH_SECONDS)
+                        && quorum.members().stream()
+                                .noneMatch(member -> member.id() == id && Replacement.runs(member))) {
                     cluster.unregisterController(id);
                     return;
                 }

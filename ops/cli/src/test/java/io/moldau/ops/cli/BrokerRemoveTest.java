@@ -23,6 +23,7 @@ class BrokerRemoveTest {
 
     private static final class Removing extends FakeCluster {
         private int requestsUntilExit;
+        private int requestsUntilFirstFetch = 3;
         private boolean removed;
 
         Removing(int requestsUntilExit) {
@@ -44,12 +45,14 @@ class BrokerRemoveTest {
         @Override
         public Quorum quorum() {
             requestsUntilExit -= removed ? 1 : 0;
+            requestsUntilFirstFetch -= removed ? 1 : 0;
+            boolean silent = requestsUntilFirstFetch > 0 || requestsUntilExit < 0;
             return new Quorum(
                     1,
                     7,
                     100,
                     List.of(member(1, NOW_MS)),
-                    List.of(member(3, requestsUntilExit < 0 ? NOW_MS - 60_000 : NOW_MS)),
+                    List.of(member(3, silent ? NOW_MS - 60_000 : NOW_MS)),
                     Map.of(3, List.of(new Address("CONTROLLER", "node3", 9093))));
         }
 
@@ -65,7 +68,7 @@ class BrokerRemoveTest {
 
     @Test
     void theControllerOfARemovedNodeIsUnregisteredWhenItHasExited() {
-        var cluster = new Removing(6);
+        var cluster = new Removing(14);
 
         assertThat(new Typed(cluster).run("brokers remove 3")).isZero();
 
