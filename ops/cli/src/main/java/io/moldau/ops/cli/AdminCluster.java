@@ -131,7 +131,7 @@ final class AdminCluster implements Cluster {
                 .get(MoldauVersion.FEATURE);
         if (supported == null || supported.maxVersion() < MoldauVersion.LEVEL_2.level()) {
             throw new ToolException(
-                    "A node at " + calls.asked()
+                    "A node of the cluster at " + calls.asked()
                             + " is Apache Kafka or an older release of Moldau, and does not support this command.",
                     "Upgrade all nodes, then run 'moldau upgrade finalize'.");
         }
