@@ -41,7 +41,8 @@ class FormatLevelsTest {
             OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
-    private static final Map<MoldauVersion, Long> RELEASED = Map.of(LEVEL_0, 379L, LEVEL_1, 0L);
+    private static final Map<MoldauVersion, Long> RELEASED =
+            Map.of(LEVEL_0, 379L, LEVEL_1, 0L, MoldauVersion.LEVEL_2, 176L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {
