@@ -12,7 +12,8 @@ public final class ReplicationThrottle {
     /// No limit.
     public static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final long LONGEST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /// A new limit takes effect after this at the latest.
+    private static final long LONGEST_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier clock;
 
@@ -55,8 +56,8 @@ public final class ReplicationThrottle {
         return true;
     }
 
-    /// Lets one replica at a time ask for about so many bytes. Otherwise all of them would ask as soon as the rate
-    /// allows it, and the large response would delay the in-sync replicas that share the fetch.
+    /// Spaces requests for about so many bytes evenly. The rate is an average over seconds, so by itself it allows
+    /// bursts that delay clients and the in-sync replicas that share the fetch.
     ///
     /// @return false if another replica has just had its turn
     boolean takeTurn(int bytes) {

@@ -39,6 +39,7 @@ class ReplicationThrottleTest {
         assertThat(throttle.openNanos() - time.nanoseconds()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(2));
 
         time.advanceMillis(2);
-        assertThat(throttle.takeTurn(2_000)).isTrue();
+        assertThat(throttle.takeTurn(500_000)).isTrue();
+        assertThat(throttle.openNanos() - time.nanoseconds()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(500));
     }
 }

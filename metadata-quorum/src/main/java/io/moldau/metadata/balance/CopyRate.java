@@ -10,7 +10,7 @@ import java.util.Map;
 /// Owned by the controller's thread. Times are monotonic.
 public final class CopyRate {
 
-    private static final double FIRST_SHARE = 0.25;
+    /// Copying also starts here, since clients would suffer until the first measurement of a rate that is too high.
     private static final double LEAST_SHARE = 1.0 / 16;
 
     /// Latency has risen when it is above this factor times the baseline, plus the margin.
@@ -19,7 +19,7 @@ public final class CopyRate {
     private static final long RISE_MARGIN_MICROS = 1_000;
 
     private final Map<Integer, Double> baselines = new HashMap<>();
-    private double share = FIRST_SHARE;
+    private double share = LEAST_SHARE;
     private boolean risen;
     private boolean measured;
     private long adjustedMs;
@@ -44,8 +44,9 @@ public final class CopyRate {
         if (moving && nowMs - adjustedMs < 2L * settings.busyIntervalMs()) {
             return;
         }
-        double factor = risen ? 0.5 : measured ? 1.25 : 2;
-        share = moving ? Math.clamp(share * factor, LEAST_SHARE, 1) : FIRST_SHARE;
+        // Brokers with producers may not have reported yet.
+        double factor = risen ? 0.5 : measured ? 1.25 : baselines.isEmpty() ? 2 : 1.1;
+        share = moving ? Math.clamp(share * factor, LEAST_SHARE, 1) : LEAST_SHARE;
         risen = false;
         measured = false;
         adjustedMs = nowMs;

@@ -59,7 +59,7 @@ public final class LoadComponent implements Component {
         this.loads = new ReplicaLoads(partitions, intervalNanos);
         this.probe = new DiskProbe(node.platform().storage(), node.time(), this::execute);
         // Until the controller has named a rate.
-        partitions.balanceThrottle().limit(node.config().get(BalanceKeys.MAX_BYTES_PER_SECOND) / 4);
+        partitions.balanceThrottle().limit(node.config().get(BalanceKeys.MAX_BYTES_PER_SECOND) / 16);
         node.closings().add("load reports", () -> closed = true);
     }
 
