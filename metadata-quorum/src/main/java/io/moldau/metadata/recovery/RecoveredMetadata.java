@@ -7,7 +7,6 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.image.snapshot.ImageWriter;
-import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.CountersRecord;

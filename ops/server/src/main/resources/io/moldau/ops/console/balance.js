@@ -24,6 +24,14 @@ const MOVE_COLUMNS = [
 
 const BLOCKER_COLUMNS = [{ title: 'Broker', head: true }, { title: 'Replicas', number: true }, { title: 'Such as' }, { title: 'Reason' }];
 
+/**
+ * @param {string} title
+ * @param {HTMLElement} content
+ */
+function section(title, content) {
+  return h('section', {}, h('h2', {}, title), content);
+}
+
 /** @param {Load} load */
 function loadRow(load) {
   return [
@@ -44,21 +52,19 @@ function moves(title, listed, total) {
     `${move.topic}-${move.partition}`, ids(move.from), ids(move.to),
     move.bytes === 0 ? UNKNOWN : `${bytes(move.copiedBytes)} of ${bytes(move.bytes)}`, move.reason,
   ]);
-  return [
-    h('h2', {}, total > listed.length ? `${title} (${count(listed.length)} of ${count(total)})` : title),
-    table(title, MOVE_COLUMNS, rows, { empty: 'None.' }),
-  ];
+  return section(total > listed.length ? `${title} (${count(listed.length)} of ${count(total)})` : title,
+    table(title, MOVE_COLUMNS, rows, { empty: 'None.' }));
 }
 
 /** @param {Blocker[]} blockers */
 function blocked(blockers) {
   const rows = blockers.map(it => [`Broker ${it.broker}`, count(it.replicas), it.partitions.join(', '), it.reason]);
-  return blockers.length === 0 ? [] : [h('h2', {}, 'Blocked drains'), table('Blocked drains', BLOCKER_COLUMNS, rows)];
+  return blockers.length === 0 ? [] : [section('Blocked drains', table('Blocked drains', BLOCKER_COLUMNS, rows))];
 }
 
 /**
  * @param {HTMLElement} root
- * @param {{ every: (ms: number, work: () => Promise<void>) => void }} page
+ * @param {{ every: (ms: number, work: () => Promise<void>) => void, signal?: AbortSignal, alsoNo?: boolean }} page
  */
 export function balance(root, page) {
   page.every(5000, async () => {
@@ -70,10 +76,10 @@ export function balance(root, page) {
         ['Throttle', `${bytes(status.throttleBytesPerSecond)}/s`],
       ]),
       ...(status.pausedReason === '' ? [] : [h('p', {}, `No moves for balance start: ${status.pausedReason}`)]),
-      h('h2', {}, 'Load'), table('Load of the brokers', LOAD_COLUMNS, status.brokers.map(loadRow)),
+      section('Load', table('Load of the brokers', LOAD_COLUMNS, status.brokers.map(loadRow))),
       ...blocked(status.blockers),
-      ...moves('Running moves', status.running, status.runningCount),
-      ...moves('Planned moves', status.planned, status.plannedCount));
+      moves('Running moves', status.running, status.runningCount),
+      moves('Planned moves', status.planned, status.plannedCount));
   });
   return 'Balance';
 }
