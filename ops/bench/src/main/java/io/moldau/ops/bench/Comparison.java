@@ -1,6 +1,8 @@
 package io.moldau.ops.bench;
 
 import io.moldau.ops.bench.cell.Cell;
+import io.moldau.ops.bench.cell.Findings;
+import io.moldau.ops.bench.cell.Measure;
 import io.moldau.ops.bench.load.BenchFailure;
 import io.moldau.ops.bench.load.Clock;
 import io.moldau.ops.bench.node.Stage;
@@ -35,67 +37,94 @@ public final class Comparison {
 
     /// @param conditions as the report is to tell them
     public Report run(Map<String, ?> conditions, List<Cell> cells, int rounds) throws InterruptedException {
-        List<String> names = stages.stream().map(it -> it.subject().name()).toList();
-        return new Report(conditions, names, cells, run(cells, rounds));
+        return run(conditions, cells, rounds, _ -> {});
     }
 
     /// A cell that fails with one broker is not tried again with it; all else goes on. When the clock is stopped, it
     /// ends with what there is by then.
-    List<Round> run(List<Cell> cells, int rounds) throws InterruptedException {
+    ///
+    /// @param afterCell gets the results so far after each cell
+    public Report run(Map<String, ?> conditions, List<Cell> cells, int rounds, Consumer<Report> afterCell)
+            throws InterruptedException {
+        List<String> names = stages.stream().map(it -> it.subject().name()).toList();
+        var progress = new Progress(notes, clock, cells.size());
         List<Round> results = new ArrayList<>();
-        for (Cell cell : cells) {
-            Set<Integer> failed = new HashSet<>();
-            for (int number = 1; number <= rounds; number++) {
-                for (int subject = 0; subject < stages.size(); subject++) {
-                    if (clock.isStopped()) {
-                        return results;
-                    }
-                    if (!failed.contains(subject)) {
-                        Round round = measure(cell, number, subject);
-                        if (clock.isStopped()) {
-                            return results;
-                        }
-                        results.add(round);
-                        round.failure().ifPresent(_ -> failed.add(round.subject()));
-                    }
+        for (int i = 0; i < cells.size() && !clock.isStopped(); i++) {
+            Cell cell = cells.get(i);
+            progress.begin(cell);
+            if (i > 0) {
+                makeRoom(cell);
+            }
+            run(cell, rounds, progress, results);
+            afterCell.accept(new Report(conditions, names, cells, List.copyOf(results)));
+        }
+        return new Report(conditions, names, cells, results);
+    }
+
+    private void run(Cell cell, int rounds, Progress progress, List<Round> results) throws InterruptedException {
+        List<Round> prepared = new ArrayList<>();
+        for (int subject = 0; subject < stages.size() && !clock.isStopped(); subject++) {
+            prepared.add(attempt(cell, 1, subject, "preparation", progress, cell::prepare));
+        }
+        Set<Integer> failed = new HashSet<>();
+        for (int number = 1; number <= rounds; number++) {
+            for (int subject = 0; subject < stages.size() && !clock.isStopped(); subject++) {
+                if (failed.contains(subject)) {
+                    continue;
+                }
+                Round round = prepared.get(subject);
+                if (round.failure().isEmpty()) {
+                    Round measured = attempt(
+                            cell, number, subject, "round " + number + " of " + rounds, progress, cell::measure);
+                    round = number == 1 ? measured.with(round.values()) : measured;
+                }
+                if (clock.isStopped()) {
+                    return;
+                }
+                results.add(round);
+                if (round.failure().isPresent()) {
+                    failed.add(subject);
                 }
             }
-            if (cell != cells.getLast()) {
-                makeRoom();
-            }
         }
-        return results;
     }
 
     /// Hours of records would else fill the disk, and drive what others read out of the page cache.
-    private void makeRoom() {
-        try {
-            boolean deleted = false;
-            for (Stage stage : stages) {
+    private void makeRoom(Cell next) {
+        boolean deleted = false;
+        for (Stage stage : stages) {
+            try {
+                stage.keepOnly(next.nodes());
                 stage.endCell();
                 deleted |= stage.deleteTopics();
+                if (deleted && stage == stages.getLast()) {
+                    clock.pause(Stage.DELETED_AFTER);
+                }
+            } catch (IOException | BenchFailure e) {
+                notes.accept("topics of earlier cells stay: " + e.getMessage());
             }
-            if (deleted) {
-                clock.pause(Stage.DELETED_AFTER);
-            }
-        } catch (IOException | BenchFailure e) {
-            notes.accept("topics of earlier cells stay: " + e.getMessage());
         }
     }
 
-    private Round measure(Cell cell, int number, int subject) throws InterruptedException {
+    private interface Step {
+        Findings run(Stage stage) throws IOException, InterruptedException;
+    }
+
+    private Round attempt(Cell cell, int number, int subject, String what, Progress progress, Step step)
+            throws InterruptedException {
         Stage stage = stages.get(subject);
-        String who = cell.name() + ", round " + number + ", " + stage.subject().name();
-        notes.accept(who);
+        String who = what + ", " + stage.subject().name();
+        progress.note(who);
         double load = loadAverage.getAsDouble();
         try {
-            return new Round(
-                    cell.name(), subject, number, load, cell.measure(stage).values(), Optional.empty());
+            Map<Measure, Double> values = step.run(stage).values();
+            progress.figures(values);
+            return new Round(cell.name(), subject, number, load, values, Optional.empty());
         } catch (IOException | RuntimeException e) {
             // Whatever it is, it is in the report, and the other cells go on.
             String why = Objects.requireNonNullElse(e.getMessage(), e.toString());
             if (!clock.isStopped()) {
-                notes.accept(who + " failed: " + why);
+                progress.note(who + " failed: " + why);
             }
             return new Round(cell.name(), subject, number, load, Map.of(), Optional.of(why));
         }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// What a comparison found, as a table for people and as JSON with every round.
 ///
@@ -41,9 +40,9 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
         var table = new TextTable(headings.toArray(String[]::new));
         List<String> legend = new ArrayList<>();
         for (Cell cell : cells) {
-            legend.add(cell.name() + "  " + cell.description());
+            legend.add(label(cell) + "  " + cell.description());
             for (Measure measure : measures(cell)) {
-                List<Object> words = new ArrayList<>(List.of(cell.name(), measure.name(), measure.unit()));
+                List<Object> words = new ArrayList<>(List.of(cell.title(), measure.name(), measure.unit()));
                 for (int subject = 0; subject < names.size(); subject++) {
                     words.add(series(cell, measure, subject).map(Report::text).orElse("-"));
                 }
@@ -54,12 +53,37 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
                 table.row(words.toArray());
             }
         }
-        String failures = rounds.stream()
-                .filter(round -> round.failure().isPresent())
-                .map(round -> "\n" + round.cell() + " failed with " + names.get(round.subject()) + ": "
-                        + round.failure().get())
-                .collect(Collectors.joining());
-        return table + "\n\n" + String.join("\n", legend) + failures;
+        cells.forEach(cell -> legend.addAll(problems(cell)));
+        return table + "\n\n" + String.join("\n", legend);
+    }
+
+    /// The title, and the code where the cell has one.
+    private static String label(Cell cell) {
+        return cell.title().equals(cell.name()) ? cell.title() : cell.title() + " (" + cell.name() + ")";
+    }
+
+    private List<String> problems(Cell cell) {
+        List<String> problems = new ArrayList<>();
+        for (int subject = 0; subject < names.size(); subject++) {
+            String broker = names.get(subject);
+            List<Round> own = roundsOf(cell, subject);
+            own.forEach(round -> round.failure()
+                    .ifPresent(why -> problems.add(cell.title() + " failed with " + broker + ": " + why)));
+            long behind =
+                    own.stream().filter(it -> it.fellBehind(Measure.SUSTAINED)).count();
+            if (behind > 0) {
+                problems.add(cell.title() + ": " + broker + " did not sustain the rate in " + behind + " of "
+                        + own.size() + " rounds; its latency there is that of a queue");
+            }
+            if (own.stream().anyMatch(it -> it.fellBehind(Measure.SUSTAINED.ofFirstMinute()))) {
+                problems.add(cell.title() + ": " + broker + " did not sustain the rate in its first minute");
+            }
+        }
+        return problems;
+    }
+
+    private List<Round> roundsOf(Cell cell, int subject) {
+        return roundsOf(cell).stream().filter(it -> it.subject() == subject).toList();
     }
 
     private static String text(Series series) {
@@ -87,6 +111,7 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
     private Map<String, Object> json(Cell cell) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", cell.name());
+        json.put("title", cell.title());
         json.put("description", cell.description());
         json.put("measures", measures(cell).stream().map(it -> json(cell, it)).toList());
         json.put("rounds", roundsOf(cell).stream().map(Report::json).toList());
@@ -97,6 +122,7 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", measure.name());
         json.put("unit", measure.unit());
+        json.put("firstMinute", measure.isOfFirstMinute());
         json.put("better", measure.better().name().toLowerCase(Locale.ROOT));
         for (int subject = 0; subject < names.size(); subject++) {
             json.put(
@@ -116,6 +142,9 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
         json.put("round", round.number());
         json.put("loadAverage", round.loadAverage());
         round.failure().ifPresent(why -> json.put("failure", why));
+        if (round.values().containsKey(Measure.SUSTAINED)) {
+            json.put("sustained", !round.fellBehind(Measure.SUSTAINED));
+        }
         json.put(
                 "values",
                 round.values().entrySet().stream()

@@ -1,6 +1,7 @@
 package io.moldau.ops.bench;
 
 import io.moldau.ops.bench.cell.Measure;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,4 +17,19 @@ record Round(
         int number,
         double loadAverage,
         Map<Measure, Double> values,
-        Optional<String> failure) {}
+        Optional<String> failure) {
+
+    /// With further figures after its own.
+    Round with(Map<Measure, Double> more) {
+        Map<Measure, Double> all = new LinkedHashMap<>(values);
+        all.putAll(more);
+        return new Round(cell, subject, number, loadAverage, all, failure);
+    }
+
+    /// Whether the broker fell behind a fixed rate.
+    ///
+    /// @param sustained [Measure#SUSTAINED], or that of the first minute
+    boolean fellBehind(Measure sustained) {
+        return values.getOrDefault(sustained, 100.0) < Measure.LEAST_SUSTAINED;
+    }
+}

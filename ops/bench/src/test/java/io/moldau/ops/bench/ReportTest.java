@@ -65,11 +65,11 @@ class ReportTest {
         assertThat(report.table().lines().map(line -> line.replaceAll(" {2,}", "|")))
                 .contains(
                         "cell|measure|unit|Moldau|Other|ratio",
-                        "P1|processor time|cpu-s/GB|3.00 [2.00..4.00]|7.50 [6.00..9.00]|2.50",
-                        "P1|JIT compiler|cpu-s|0.500|-|-",
-                        "F1|throughput|MB/s|1234|-|-",
-                        "P1|produce",
-                        "F1 failed with Other: it has ended");
+                        "produce|processor time|cpu-s/GB|3.00 [2.00..4.00]|7.50 [6.00..9.00]|2.50",
+                        "produce|JIT compiler|cpu-s|0.500|-|-",
+                        "read-large|throughput|MB/s|1234|-|-",
+                        "produce (P1)|produce",
+                        "read-large failed with Other: it has ended");
         assertThat(report.isComplete()).isFalse();
         assertThat(Json.line(report.json()))
                 .contains("\"moldau\":\"Moldau\",\"peer\":\"Other\"")

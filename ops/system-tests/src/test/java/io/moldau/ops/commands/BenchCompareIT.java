@@ -114,7 +114,9 @@ class BenchCompareIT {
                 "sh -c 'echo no broker here; exit 3'");
 
         assertThat(launch.status()).isEqualTo(1);
-        assertThat(launch.out()).contains("P4 failed with peer: peer exited unexpectedly: no broker here");
-        assertThat(launch.out()).containsPattern("P4 +processor time +cpu-µs/request +[0-9.]+ +- +-");
+        assertThat(launch.out())
+                .contains("produce-single-records failed with peer: peer exited unexpectedly: no broker here");
+        assertThat(launch.out())
+                .containsPattern("produce-single-records +processor time +cpu-µs/request +[0-9.]+ +- +-");
     }
 }

@@ -23,7 +23,7 @@ public final class Cells {
     ///
     /// @param ofClients cells whose load comes from Kafka's clients
     public static List<Cell> all(List<Cell> ofClients) {
-        return Stream.of(producing(), reading(), ofClients, waiting(), ofWholeNodes())
+        return Stream.of(producing(), reading(), ofClients, waiting(), ofWholeNodes(), ClusterCells.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -32,10 +32,14 @@ public final class Cells {
         var one = ProduceLoad.of("p1", OF_16_KIB);
         return List.of(
                 produce("P1", "16 KiB batches at 20 MB/s, acks=1", one.megabytesPerSecond(20), 40_000),
-                produce("P1a", "as P1, but acks=all", one.acksAll().megabytesPerSecond(20), 10_000),
+                produce(
+                        "P1a",
+                        "16 KiB batches at 20 MB/s, acks=all",
+                        one.acksAll().megabytesPerSecond(20),
+                        10_000),
                 produce(
                         "P1i",
-                        "as P1, but acks=all and idempotent",
+                        "16 KiB batches at 20 MB/s, acks=all, idempotent",
                         one.idempotently().megabytesPerSecond(20),
                         10_000),
                 produce(
@@ -84,7 +88,7 @@ public final class Cells {
                 new CrowdedCell(
                         produce(
                                 "P11",
-                                "as P9, but by 200 connections beside 1,000 idle ones",
+                                "single records of 1 KiB by 200 connections beside 1,000 idle ones, 2,000 requests/s",
                                 ProduceLoad.of("p9", KIBIBYTE)
                                         .connections(200, 1)
                                         .requestsPerSecond(2_000),
@@ -94,10 +98,11 @@ public final class Cells {
                 compressed("Z2", Compression.ZSTD, 10, 4_000),
                 compressed("Z3", Compression.GZIP, 5, 3_000),
                 compressed("Z4", Compression.SNAPPY, 15, 5_000),
-                new ProduceCell("E1", "produce as P1, by TLS", Via.TLS, one.megabytesPerSecond(20), 40_000),
+                new ProduceCell(
+                        "E1", "produce 16 KiB batches at 20 MB/s, by TLS", Via.TLS, one.megabytesPerSecond(20), 40_000),
                 new FlushedCell(
                         "D1",
-                        "produce as P8, but fsynced before it is acknowledged",
+                        "as produce-max, but fsynced before it is acknowledged",
                         ProduceLoad.of("d1", OF_16_KIB).acksAll(),
                         2_000));
     }
@@ -109,7 +114,7 @@ public final class Cells {
                 "F1", "read one partition, responses of 1 MiB", Via.PLAIN, one, 600, FetchLoad.of("f1"), 4);
         return List.of(
                 large,
-                new ColdDrainCell("F1c", "read as F1, from the disk", large),
+                new ColdDrainCell("F1c", "as read-large, from the disk", large),
                 new DrainCell("F2", "read 100 partitions", Via.PLAIN, hundred, 600, FetchLoad.of("f2"), 4),
                 new DrainCell(
                         "F4",
@@ -119,7 +124,7 @@ public final class Cells {
                         600,
                         FetchLoad.of("f1").partitionMaxBytes(64 << 10),
                         1),
-                new DrainCell("E2", "read as F1, by TLS", Via.TLS, one, 600, FetchLoad.of("f1"), 1),
+                new DrainCell("E2", "as read-large, by TLS", Via.TLS, one, 600, FetchLoad.of("f1"), 1),
                 new FanOutCell(
                         "T1",
                         "5 MB/s to ten waiting consumers",
@@ -134,7 +139,7 @@ public final class Cells {
         return List.of(
                 new RebalanceCell("G2", "rebalances of a classic group of 200 members", 200),
                 new LatencyCell("L1", "500 single records of 1 KiB a second to a consumer", single, Optional.empty()),
-                new LatencyCell("L2", "as L1, beside 20 MB/s", single, Optional.of(beside)),
+                new LatencyCell("L2", "as latency, beside 20 MB/s", single, Optional.of(beside)),
                 new IdleCell("I1", "an idle node, after the earlier cells"),
                 new ConnectionsCell("I2", "1,000 idle connections", 1_000),
                 new TopicsCell("M1", "100 topics of 10 partitions: create, list, delete", 100, 10));

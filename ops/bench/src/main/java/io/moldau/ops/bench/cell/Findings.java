@@ -33,4 +33,16 @@ public final class Findings {
     public Map<Measure, Double> values() {
         return Collections.unmodifiableMap(values);
     }
+
+    public Findings putAll(Findings more) {
+        values.putAll(more.values);
+        return this;
+    }
+
+    /// The same figures, named as those of the nodes' first minute.
+    Findings ofFirstMinute() {
+        var renamed = new Findings();
+        values.forEach((measure, value) -> renamed.put(measure.ofFirstMinute(), value));
+        return renamed;
+    }
 }

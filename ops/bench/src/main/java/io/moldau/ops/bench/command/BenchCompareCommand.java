@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  moldau bench compare --peer ~/kafka_2.13-4.4.0",
-            "  moldau bench compare --peer ~/kafka_2.13-4.4.0 --cells P1,F1,L1 --rounds 5 --out result.json",
+            "  moldau bench compare --peer ~/kafka_2.13-4.4.0 --cells produce,read-large --out result.json",
+            "  moldau bench compare --peer ~/kafka_2.13-4.4.0 --cells replicated --seconds 20 --first-minute",
             "  moldau bench compare --peer-command './start.sh {dir} {port} {controllerPort}' --quick",
             "  moldau bench compare --list"
         })
@@ -90,7 +92,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             names = "--cells",
             paramLabel = "NAME",
             split = ",",
-            description = "What is measured, as --list names it (default: all).")
+            description = "What is measured, by the names or codes of --list (default: all).")
     private List<String> chosen = List.of();
 
     @Option(
@@ -104,6 +106,20 @@ final class BenchCompareCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "How long a load is measured in each round (default: 6, with --quick 2).")
     private @Nullable Integer seconds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Before a cell's first round, keep its load running until the JIT compiler is quiet, but no"
+                    + " longer than this (default: 60 for the cells that share a cluster, with --quick 3; a fixed"
+                    + " number of requests for the others).")
+    private @Nullable Integer warmUp;
+
+    @Option(
+            names = "--first-minute",
+            description = "Also measure the first minute of load on new nodes, with the JIT compiler's CPU time. Cells"
+                    + " share nodes, so only the first cell on them has these figures.")
+    private boolean firstMinute;
 
     @Option(
             names = "--quick",
@@ -122,7 +138,7 @@ final class BenchCompareCommand implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "Also write the JSON, with every round, into this file.")
+            description = "Also write the JSON, with every round, into this file, after each cell.")
     private @Nullable Path out;
 
     @Option(names = "--json", description = "Print JSON.")
@@ -138,20 +154,24 @@ final class BenchCompareCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         List<Cell> cells = cells();
         if (list) {
-            cells.forEach(cell -> context.out().println(String.format("%-4s %s", cell.name(), cell.description())));
+            for (Cell cell : cells) {
+                String code = cell.name().equals(cell.title()) ? "" : cell.name();
+                context.out().println(String.format("%-4s %-25s %s", code, cell.title(), cell.description()));
+            }
             context.out().flush();
             return ClusterCommand.DONE;
         }
         if (quick) {
             context.note("quick: so little warm-up and data shows that it works, and proves nothing");
         }
+        Effort effort = effort();
         List<Subject> subjects = subjects();
         var clock = new Clock(context.time(), stopped::get);
         var ports = new PortFinder(ProcessHandle.current().pid());
         Path top = Files.createTempDirectory((folder == null ? Path.of("") : folder).toAbsolutePath(), "moldau-bench-");
         List<Stage> stages = new ArrayList<>();
         for (Subject subject : subjects) {
-            stages.add(new Stage(subject, top.resolve("broker-" + stages.size()), ports, clock, effort()));
+            stages.add(new Stage(subject, top.resolve("broker-" + stages.size()), ports, clock, effort));
         }
         try (var _ = context.machine().onStop(() -> {
             stopped.set(true);
@@ -160,7 +180,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             var system = ManagementFactory.getOperatingSystemMXBean();
             try {
                 Report report = new Comparison(stages, clock, system::getSystemLoadAverage, context::note)
-                        .run(conditions(subjects), cells, rounds());
+                        .run(conditions(subjects), cells, rounds(), this::saveSoFar);
                 if (out != null) {
                     Files.writeString(out, Json.indented(report.json()) + "\n");
                     context.note(out + " is written");
@@ -177,15 +197,32 @@ final class BenchCompareCommand implements Callable<Integer> {
         }
     }
 
+    private void saveSoFar(Report report) {
+        if (out != null) {
+            try {
+                Files.writeString(out, Json.indented(report.json()) + "\n");
+            } catch (IOException e) {
+                // The measurement goes on; the write at its end reports the failure if it lasts.
+                context.note("cannot write " + out + ": " + e);
+            }
+        }
+    }
+
+    private static boolean isNamed(Cell cell, String name) {
+        return cell.name().equalsIgnoreCase(name) || cell.title().equalsIgnoreCase(name);
+    }
+
     private int rounds() {
         return atLeastOne("--rounds", rounds == null ? (quick ? 1 : 3) : rounds);
     }
 
     private Effort effort() {
         Effort usual = quick ? QUICK : new Effort(Duration.ofSeconds(6), 1);
-        return seconds == null
-                ? usual
-                : new Effort(Duration.ofSeconds(atLeastOne("--seconds", seconds)), usual.share());
+        return new Effort(
+                seconds == null ? usual.time() : Duration.ofSeconds(atLeastOne("--seconds", seconds)),
+                usual.share(),
+                Optional.ofNullable(warmUp).map(it -> Duration.ofSeconds(atLeastOne("--warm-up", it))),
+                firstMinute ? Duration.ofSeconds(Math.round(60 * usual.share())) : Duration.ZERO);
     }
 
     private static int atLeastOne(String option, int given) {
@@ -198,7 +235,7 @@ final class BenchCompareCommand implements Callable<Integer> {
     private List<Cell> cells() {
         List<Cell> all = Cells.all(BenchClientCells.all(context.clients()));
         for (String name : chosen) {
-            if (all.stream().noneMatch(cell -> cell.name().equalsIgnoreCase(name))) {
+            if (all.stream().noneMatch(cell -> isNamed(cell, name))) {
                 throw new ToolException(
                         "There is no cell '" + name + "'.", "'moldau bench compare --list' names all of them.");
             }
@@ -206,7 +243,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         return chosen.isEmpty()
                 ? all
                 : all.stream()
-                        .filter(cell -> chosen.stream().anyMatch(it -> it.equalsIgnoreCase(cell.name())))
+                        .filter(cell -> chosen.stream().anyMatch(it -> isNamed(cell, it)))
                         .toList();
     }
 
@@ -257,6 +294,8 @@ final class BenchCompareCommand implements Callable<Integer> {
         conditions.put("rounds", rounds());
         conditions.put("seconds", effort().time().toSeconds());
         conditions.put("quick", quick);
+        conditions.put("firstMinuteSeconds", effort().firstMinute().toSeconds());
+        effort().warmUp().ifPresent(it -> conditions.put("warmUpSeconds", it.toSeconds()));
         return conditions;
     }
 

@@ -27,12 +27,16 @@ import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.Message;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// What a bench asks a node besides its load. One connection for each question, which may fail while a node starts.
 /// Versions are such that brokers of some years ago know them. For any thread.
@@ -49,9 +53,25 @@ public final class Asker {
     private static final long EARLIEST = -2;
 
     private final InetSocketAddress node;
+    private final @Nullable SocketFactory tls;
 
     public Asker(InetSocketAddress node) {
+        this(node, null);
+    }
+
+    /// @param tls for nodes whose listeners use TLS
+    public Asker(InetSocketAddress node, @Nullable SocketFactory tls) {
         this.node = node;
+        this.tls = tls;
+    }
+
+    private RawClient connect(InetSocketAddress to) throws IOException {
+        if (tls == null) {
+            return new RawClient(to, Frames.CLIENT);
+        }
+        Socket socket = tls.createSocket(to.getAddress(), to.getPort());
+        socket.setSoTimeout(TIMEOUT_MS);
+        return new RawClient(socket, Frames.CLIENT);
     }
 
     /// @throws IOException also for an answer that cannot be understood
@@ -59,9 +79,9 @@ public final class Asker {
         return call(node, api, version, request, answer);
     }
 
-    private static <R extends Message> R call(
+    private <R extends Message> R call(
             InetSocketAddress node, ApiKey api, short version, Message request, Class<R> answer) throws IOException {
-        try (var client = new RawClient(node, Frames.CLIENT)) {
+        try (var client = connect(node)) {
             return client.call(api, version, request, answer);
         } catch (MalformedMessageException e) {
             throw new IOException("The response to " + api + " cannot be read.", e);
@@ -201,7 +221,10 @@ public final class Asker {
         clock.await("leaders of topic " + name, Clock.LONG, () -> {
             try {
                 find(name).ifPresent(found::add);
-                return !found.isEmpty() && accepts(found.getFirst(), clock);
+                return !found.isEmpty() && acceptsRecords(found.getFirst(), clock);
+            } catch (SocketTimeoutException e) {
+                // A broker that creates thousands of replicas may take longer than one request waits.
+                return false;
             } catch (IOException e) {
                 throw new BenchFailure("topic " + name + " cannot be asked for", e);
             }
@@ -213,6 +236,11 @@ public final class Asker {
     ///
     /// @return whether all were accepted
     public static boolean accepts(Topic topic, Clock clock) throws IOException {
+        return new Asker(topic.leaders().getFirst()).acceptsRecords(topic, clock);
+    }
+
+    /// As [#accepts], by TLS if the nodes use it.
+    public boolean acceptsRecords(Topic topic, Clock clock) throws IOException {
         for (var entry : topic.byLeader().entrySet()) {
             var request = ProduceFrame.data(
                     topic.name(), entry.getValue(), Batches.of(1, 16).encode(clock.milliseconds()), (short) -1, null);
@@ -253,16 +281,16 @@ public final class Asker {
     }
 
     /// The offsets at which a topic's partitions end.
-    static long[] ends(Topic topic) throws IOException {
+    long[] endOffsets(Topic topic) throws IOException {
         return offsets(topic, LATEST);
     }
 
     /// The offsets at which they begin.
-    static long[] starts(Topic topic) throws IOException {
+    long[] startOffsets(Topic topic) throws IOException {
         return offsets(topic, EARLIEST);
     }
 
-    private static long[] offsets(Topic topic, long timestamp) throws IOException {
+    private long[] offsets(Topic topic, long timestamp) throws IOException {
         var offsets = new long[topic.partitions()];
         for (var entry : topic.byLeader().entrySet()) {
             var request = new ListOffsetsRequestData()

@@ -35,9 +35,9 @@ public final class Drain {
     public Read run(FetchLoad load) throws IOException {
         Topic topic = asker.find(load.topic())
                 .orElseThrow(() -> new BenchFailure("topic " + load.topic() + " is not there to be read"));
-        long[] starts = Asker.starts(topic);
-        long length =
-                LongStream.of(Asker.ends(topic)).sum() - LongStream.of(starts).sum();
+        long[] starts = asker.startOffsets(topic);
+        long length = LongStream.of(asker.endOffsets(topic)).sum()
+                - LongStream.of(starts).sum();
         List<FetchSession> sessions = new ArrayList<>();
         try {
             for (var leader : topic.byLeader().entrySet()) {

@@ -114,6 +114,7 @@ final class Lane implements AutoCloseable {
                 throw new BenchFailure("requests got no response within " + LAST_ANSWERS_SECONDS + " s");
             }
         }
+        room.release(inFlight);
     }
 
     private void checkSound() {
@@ -127,6 +128,7 @@ final class Lane implements AutoCloseable {
     void addTo(Histogram all) {
         errors.check();
         all.add(micros);
+        micros.reset();
     }
 
     long lastNanos() {

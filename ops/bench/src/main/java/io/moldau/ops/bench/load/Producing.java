@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -41,34 +43,79 @@ public final class Producing {
 
     private Sent run(ProduceLoad load, Amount amount, boolean stamped) throws IOException, InterruptedException {
         Topic topic = asker.ready(clock, load.topic(), load.partitions(), load.replicas(), load.settings());
-        List<Lane> lanes = new ArrayList<>();
+        List<Lane> lanes = open(load, topic);
         try {
-            open(load, topic, lanes);
-            return lanes.size() == 1 && load.requestsPerSecond() == 0
-                    ? alone(lanes.getFirst(), amount)
-                    : together(lanes, load, amount, stamped);
+            if (lanes.size() == 1 && load.requestsPerSecond() == 0) {
+                return alone(lanes.getFirst(), amount);
+            }
+            startReceiving(lanes);
+            return together(lanes, load.requestsPerSecond(), amount, stamped);
         } finally {
             lanes.forEach(Lane::close);
         }
     }
 
-    private void open(ProduceLoad load, Topic topic, List<Lane> lanes) throws IOException {
+    /// Opens the connections of a load to this topic, for several runs.
+    Connected connect(ProduceLoad load, Topic topic) throws IOException {
+        List<Lane> lanes = open(load, topic);
+        startReceiving(lanes);
+        return new Connected(lanes);
+    }
+
+    /// The open connections of a load.
+    final class Connected {
+        private final List<Lane> lanes;
+
+        private Connected(List<Lane> lanes) {
+            this.lanes = lanes;
+        }
+
+        /// The first record of every batch carries the time it was due.
+        ///
+        /// @param requestsPerSecond 0 for as many as the cluster takes
+        Sent sendStamped(double requestsPerSecond, Amount amount) throws IOException, InterruptedException {
+            return together(lanes, requestsPerSecond, amount, true);
+        }
+
+        void close() {
+            lanes.forEach(Lane::close);
+        }
+    }
+
+    private List<Lane> open(ProduceLoad load, Topic topic) throws IOException {
         List<Map.Entry<InetSocketAddress, List<Integer>>> leaders =
                 List.copyOf(topic.byLeader().entrySet());
-        ByteBuffer batch = load.batches().encode(clock.milliseconds());
-        for (int i = 0; i < load.connections(); i++) {
-            var leader = leaders.get(i % leaders.size());
-            if (load.idempotent()) {
-                batch = load.batches().encode(clock.milliseconds(), asker.producerId(clock));
+        int perLeader = Math.ceilDiv(load.connections(), leaders.size());
+        // One thread sends, so connections can share requests that carry no producer id.
+        Map<InetSocketAddress, List<ProduceFrame>> shared = new HashMap<>();
+        List<Lane> lanes = new ArrayList<>();
+        try {
+            for (int i = 0; i < load.connections(); i++) {
+                var leader = leaders.get(i % leaders.size());
+                List<ProduceFrame> frames = new ArrayList<>(
+                        load.idempotent()
+                                ? frames(load, topic, leader.getValue())
+                                : shared.computeIfAbsent(leader.getKey(), _ -> frames(load, topic, leader.getValue())));
+                // Producers do not write to the same partition in step.
+                Collections.rotate(frames, i / leaders.size() * frames.size() / perLeader);
+                lanes.add(new Lane(dialer.dial(leader.getKey()), frames, load.inFlight(), clock));
             }
-            List<ProduceFrame> frames = new ArrayList<>();
-            List<Integer> partitions = leader.getValue();
-            for (int from = 0; from < partitions.size(); from += load.perRequest()) {
-                List<Integer> some = partitions.subList(from, Math.min(partitions.size(), from + load.perRequest()));
-                frames.add(new ProduceFrame(topic.name(), some, batch, load.acks(), null));
-            }
-            lanes.add(new Lane(dialer.dial(leader.getKey()), frames, load.inFlight(), clock));
+        } catch (IOException | RuntimeException e) {
+            lanes.forEach(Lane::close);
+            throw e;
         }
+        return lanes;
+    }
+
+    private List<ProduceFrame> frames(ProduceLoad load, Topic topic, List<Integer> partitions) {
+        ByteBuffer batch = load.batches()
+                .encode(clock.milliseconds(), load.idempotent() ? asker.producerId(clock) : Batches.Producer.NONE);
+        List<ProduceFrame> frames = new ArrayList<>();
+        for (int from = 0; from < partitions.size(); from += load.perRequest()) {
+            List<Integer> some = partitions.subList(from, Math.min(partitions.size(), from + load.perRequest()));
+            frames.add(new ProduceFrame(topic.name(), some, batch, load.acks(), null));
+        }
+        return frames;
     }
 
     /// One connection as fast as it goes: a second thread would only cost hand-overs.
@@ -91,15 +138,18 @@ public final class Producing {
         }
     }
 
-    private Sent together(List<Lane> lanes, ProduceLoad load, Amount amount, boolean stamped)
-            throws IOException, InterruptedException {
+    private static void startReceiving(List<Lane> lanes) {
         for (int i = 0; i < lanes.size(); i++) {
             Thread.ofPlatform().daemon().name("moldau-bench-answers-" + i).start(lanes.get(i)::receiveAll);
         }
+    }
+
+    private Sent together(List<Lane> lanes, double requestsPerSecond, Amount amount, boolean stamped)
+            throws IOException, InterruptedException {
         long began = clock.nanos();
         long end = began + amount.time().toNanos();
         var total = new Total();
-        double between = load.requestsPerSecond() == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / load.requestsPerSecond();
+        double between = requestsPerSecond == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / requestsPerSecond;
         while (total.requests < amount.requests()) {
             long due = between == 0 ? clock.nanos() : began + (long) (total.requests * between);
             if (due >= end) {

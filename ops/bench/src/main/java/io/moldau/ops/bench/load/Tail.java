@@ -22,21 +22,23 @@ public final class Tail implements AutoCloseable {
     private volatile boolean closing;
     private volatile @Nullable Exception failure;
 
-    private Tail(Topic topic, FetchLoad load, Wire wire, Clock clock, boolean stamped) throws IOException {
+    private Tail(FetchLoad load, Wire wire, Positions positions, Clock clock, boolean stamped) {
         this.clock = clock;
-        var leader = topic.byLeader().entrySet().iterator().next();
-        this.session = new FetchSession(
-                wire,
-                load,
-                new Positions(leader.getValue(), Asker.ends(topic)),
-                stamped ? this::arrived : FetchSession.Arrivals.NONE);
+        this.session = new FetchSession(wire, load, positions, stamped ? this::arrived : FetchSession.Arrivals.NONE);
         this.thread = Thread.ofPlatform().daemon().name("moldau-bench-tail").unstarted(this::fetchAll);
     }
 
     /// @param stamped whether batches have one record that carries the time it was due
     public static Tail start(Topic topic, FetchLoad load, Wire.Dialer dialer, Clock clock, boolean stamped)
             throws IOException {
-        var tail = new Tail(topic, load, dialer.dial(topic.leaders().getFirst()), clock, stamped);
+        var leader = topic.byLeader().entrySet().iterator().next();
+        var positions = new Positions(leader.getValue(), new Asker(leader.getKey()).endOffsets(topic));
+        return start(load, dialer.dial(leader.getKey()), positions, clock, stamped);
+    }
+
+    /// Follows some partitions of the node at the other end of the wire.
+    static Tail start(FetchLoad load, Wire wire, Positions positions, Clock clock, boolean stamped) {
+        var tail = new Tail(load, wire, positions, clock, stamped);
         tail.thread.start();
         return tail;
     }
@@ -67,6 +69,9 @@ public final class Tail implements AutoCloseable {
     /// Counts only records that are due from now on.
     public void measure() {
         measuredFrom = clock.nanos();
+        synchronized (micros) {
+            micros.reset();
+        }
         measuring = true;
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -83,5 +84,17 @@ record Certificate(Path store) {
         } catch (GeneralSecurityException e) {
             throw new IOException("the certificate of " + store + " cannot be used", e);
         }
+    }
+
+    /// For a node that uses it on all listeners, and trusts it when it connects to other nodes. The listeners keep
+    /// their names, so that the command that starts a peer needs no second form.
+    Map<String, String> settingsOfAllListeners() {
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
+        settings.put("inter.broker.listener.name", "PLAINTEXT");
+        settings.put("ssl.truststore.type", "PKCS12");
+        settings.put("ssl.truststore.location", store.toString());
+        settings.put("ssl.truststore.password", PASSWORD);
+        return settings;
     }
 }

@@ -35,6 +35,14 @@ public final class PageCache {
         }
     }
 
+    /// Writes all dirty pages to the disk. The kernel would otherwise write one broker's records while the other broker
+    /// is measured.
+    public static void writeBack() throws IOException, InterruptedException {
+        if (new ProcessBuilder("sync").start().waitFor() != 0) {
+            throw new BenchFailure("the command sync failed");
+        }
+    }
+
     /// Evicts the segments of a topic's first partition, wherever in the folder a broker keeps them. Needs GNU's `dd`.
     ///
     /// @throws BenchFailure if there are none, or this system cannot do it

@@ -30,6 +30,13 @@ public final class Stage implements AutoCloseable {
     /// How long the files of deleted topics may still be there.
     public static final Duration DELETED_AFTER = NodePlan.DELETE_DELAY.multipliedBy(3);
 
+    /// The key for [Cluster#isFirst] of a load that finds the nodes as they have started.
+    public static final String FIRST_LOAD = "first load";
+
+    /// A shared cluster keeps topics of so many partitions between cells.
+    public static final int KEPT_PARTITIONS = 1_000;
+
+    private static final long USUAL_WARM_UP_MS = 60_000;
     private static final String FIRST_TOPIC = "first";
     private static final int MANY_PARTITIONS = 10;
     private static final int MEMBERS = 3;
@@ -46,13 +53,22 @@ public final class Stage implements AutoCloseable {
     private @Nullable BenchNode plain;
     private @Nullable BenchNode encrypted;
     private @Nullable Certificate certificate;
+    private @Nullable Cluster sharedCluster;
+    private Nodes kind = Nodes.SINGLE;
     private int folders;
 
     /// How much is done for a figure.
     ///
     /// @param time how long a load is measured
     /// @param share of the usual warm-up and data, 1 for all of it
-    public record Effort(Duration time, double share) {}
+    /// @param warmUp the longest wait for a quiet JIT compiler; empty for each cell's own warm-up
+    /// @param firstMinute for how long nodes that have just started are measured; zero for not at all
+    public record Effort(Duration time, double share, Optional<Duration> warmUp, Duration firstMinute) {
+
+        public Effort(Duration time, double share) {
+            this(time, share, Optional.empty(), Duration.ZERO);
+        }
+    }
 
     /// @param folder for this subject alone; it is made, and removed at the end
     public Stage(Subject subject, Path folder, PortFinder ports, Clock clock, Effort effort) {
@@ -80,6 +96,25 @@ public final class Stage implements AutoCloseable {
         return effort.time();
     }
 
+    /// See [Effort#warmUp].
+    public Optional<Duration> warmUp() {
+        return effort.warmUp();
+    }
+
+    /// The longest warm-up of a cell on a shared cluster.
+    public Duration clusterWarmUp() {
+        return effort.warmUp().orElse(Duration.ofMillis(scaled(USUAL_WARM_UP_MS)));
+    }
+
+    /// See [Effort#firstMinute].
+    public Duration firstMinute() {
+        return effort.firstMinute();
+    }
+
+    public long freeDiskBytes() throws IOException {
+        return Files.getFileStore(folder).getUsableSpace();
+    }
+
     /// So much of this as the effort asks for, at least one.
     public long scaled(long usual) {
         return Math.max(1, Math.round(usual * effort.share()));
@@ -92,7 +127,12 @@ public final class Stage implements AutoCloseable {
 
     /// To be called right before a load of a fixed rate is measured: see [PageCache#touch].
     public void touchMemoryFor(ProduceLoad load) throws IOException {
-        double bytes = load.bytesPerSecond() * load.replicas() * time().toSeconds();
+        touchMemoryFor(load.bytesPerSecond() * load.replicas());
+    }
+
+    /// @param bytesPerSecond that all replicas write together
+    public void touchMemoryFor(double bytesPerSecond) throws IOException {
+        double bytes = bytesPerSecond * time().toSeconds();
         // Twice as much, since the system does not hand out just the pages that were freed last.
         PageCache.touch(folder, Math.min(MOST_TOUCHED_BYTES, Math.round(2 * bytes)));
     }
@@ -111,11 +151,7 @@ public final class Stage implements AutoCloseable {
     /// A node of which clients get and give records by TLS.
     public Target encrypted() throws IOException, InterruptedException {
         BenchNode node = sound(encrypted);
-        Certificate own = certificate;
-        if (own == null) {
-            own = Certificate.make(folder.resolve("bench.p12"));
-            certificate = own;
-        }
+        Certificate own = certificate();
         if (node == null) {
             node = start(NodePlan.single(newFolder(), ports.pair()).withTls(ports.next(), own.settings()));
             encrypted = node;
@@ -124,6 +160,55 @@ public final class Stage implements AutoCloseable {
         InetSocketAddress listener = node.plan().tlsAddress();
         var sockets = own.sockets();
         return new Target(node, new Asker(node.address()), _ -> TlsWire.dial(sockets, listener));
+    }
+
+    private Certificate certificate() throws IOException, InterruptedException {
+        if (certificate == null) {
+            certificate = Certificate.make(folder.resolve("bench.p12"));
+        }
+        return certificate;
+    }
+
+    /// Removes the shared nodes unless they are of this kind.
+    public void keepOnly(Nodes wanted) throws IOException {
+        if (wanted != kind) {
+            kind = wanted;
+            discardAll();
+        }
+    }
+
+    private void discardAll() throws IOException {
+        plain = null;
+        encrypted = null;
+        sharedCluster = null;
+        endCell();
+    }
+
+    /// Three nodes, each a controller too, that stay warm from cell to cell; started when the first cell asks.
+    public Cluster cluster(Nodes wanted) throws IOException, InterruptedException {
+        keepOnly(wanted);
+        if (sharedCluster == null) {
+            sharedCluster = startCluster(wanted == Nodes.TLS_CLUSTER);
+        }
+        sharedCluster.nodes().forEach(BenchNode::checkAlive);
+        return sharedCluster;
+    }
+
+    private Cluster startCluster(boolean tls) throws IOException, InterruptedException {
+        Map<String, String> settings = tls ? certificate().settingsOfAllListeners() : Map.of();
+        var sockets = tls ? certificate().sockets() : null;
+        var all = Stream.generate(ports::pair).limit(MEMBERS).toList();
+        List<BenchNode> started = new ArrayList<>();
+        for (int id = 1; id <= MEMBERS; id++) {
+            started.add(start(new NodePlan(newFolder(), id, all, 0, settings)));
+        }
+        for (BenchNode node : started) {
+            firstProduce(node, new Asker(node.address(), sockets), FIRST_TOPIC, 1);
+        }
+        Wire.Dialer dialer = sockets == null ? Wire::plain : address -> TlsWire.dial(sockets, address);
+        var cluster = new Cluster(started, new Asker(started.getFirst().address(), sockets), dialer, clock);
+        cluster.awaitInSync();
+        return cluster;
     }
 
     /// Three nodes that are a cluster, each a controller too, in the order of their ids. They stay from round to round;
@@ -154,12 +239,16 @@ public final class Stage implements AutoCloseable {
     }
 
     private Stream<BenchNode> ofCell() {
-        return nodes.stream().filter(node -> node != plain && node != encrypted);
+        List<BenchNode> ofCluster = sharedCluster == null ? List.of() : sharedCluster.nodes();
+        return nodes.stream().filter(node -> node != plain && node != encrypted && !ofCluster.contains(node));
     }
 
     /// Discards all nodes but the shared ones.
     public void endCell() throws IOException {
         members.clear();
+        if (sharedCluster != null && !sharedCluster.nodes().stream().allMatch(BenchNode::isAlive)) {
+            sharedCluster = null;
+        }
         List<BenchNode> left = ofCell().toList();
         left.forEach(BenchNode::kill);
         for (BenchNode node : left) {
@@ -186,8 +275,11 @@ public final class Stage implements AutoCloseable {
     /// Removes what loads have left on the shared nodes. Topics of many partitions stay: they hold little, and to
     /// delete them takes a broker time in which the next cell is measured.
     ///
-    /// @return whether there were any
+    /// @return whether single nodes had any, whose files are then still to be removed
     public boolean deleteTopics() throws IOException {
+        if (sharedCluster != null) {
+            sharedCluster.delete(sharedCluster.asker().topicsBelow(KEPT_PARTITIONS));
+        }
         boolean deleted = false;
         for (BenchNode node : nodes) {
             if ((node == plain || node == encrypted) && node.isAlive()) {
@@ -217,7 +309,10 @@ public final class Stage implements AutoCloseable {
     /// Waits until a topic is made and a record acknowledged in each of its partitions, as an impatient client
     /// would find out.
     public Topic firstProduce(BenchNode node, String topic, int partitions) {
-        var asker = new Asker(node.address());
+        return firstProduce(node, new Asker(node.address()), topic, partitions);
+    }
+
+    private Topic firstProduce(BenchNode node, Asker asker, String topic, int partitions) {
         List<Topic> found = new ArrayList<>();
         List<Exception> failures = new ArrayList<>();
         try {
@@ -232,7 +327,7 @@ public final class Stage implements AutoCloseable {
                         asker.create(List.of(topic), partitions, 1, Map.of());
                         return false;
                     }
-                    return Asker.accepts(found.getFirst(), clock);
+                    return asker.acceptsRecords(found.getFirst(), clock);
                 } catch (IOException | BenchFailure e) {
                     // Nobody listens yet, or the node has not found its controller.
                     failures.add(e);

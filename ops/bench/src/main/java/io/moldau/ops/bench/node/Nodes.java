@@ -1,0 +1,14 @@
+package io.moldau.ops.bench.node;
+
+/// The nodes that a cell shares with the cells before and after it. Nodes of another kind are removed before the cell
+/// starts, because even idle nodes take processor time from the ones that are measured.
+public enum Nodes {
+    /// The single nodes of [Stage#shared] and [Stage#encrypted].
+    SINGLE,
+    /// None: the cell starts its own.
+    OWN,
+    /// Three nodes.
+    CLUSTER,
+    /// Three nodes with TLS for clients, between brokers and between controllers.
+    TLS_CLUSTER
+}
