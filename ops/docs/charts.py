@@ -3,19 +3,36 @@
 
 usage: charts.py result.json...
 
-Writes cpu.svg, throughput.svg, latency.svg and start.svg into the current folder, and leaves out those that have no
-figures. Bars of one cell share a scale, the longer one being the worse (or, for throughput, the better) of the two.
+Writes cpu.svg, throughput.svg, latency.svg, start.svg, and for three replicas replicated.svg and first-minute.svg, into
+the current folder, and leaves out those that have no figures. Bars of one cell share a scale, the longer one being the worse (or, for throughput, the better) of the two.
 """
 import html
 import json
 import pathlib
 import sys
 
+FIRST_MINUTE = "first minute with JIT: "
+
+# The cells and measures of the charts for three replicas.
+REPLICATED = [
+    ("replicated", "processor time"),
+    ("replicated-max", "throughput"),
+    ("replicated", "acknowledged, p50"),
+    ("replicated", "acknowledged, p99"),
+    ("replicated", "end to end, p50"),
+    ("replicated", "end to end, p99"),
+    ("replicated-many", "processor time"),
+    ("replicated-tls", "processor time"),
+    ("replicated-flushed", "processor time"),
+    ("replicated-idle", "processor time"),
+    ("backlog", "acknowledged, p99"),
+]
+
 # Which measure of a cell a chart takes: the first whose unit or name begins so.
 CHARTS = {
     "cpu": ("Processor time of the broker", "less is better", lambda m: m["name"] == "processor time"),
     "throughput": ("Throughput", "more is better", lambda m: m["unit"] == "MB/s" and m["better"] == "more"),
-    "latency": ("Latency, 99th percentile", "less is better", lambda m: m["name"].endswith("p99")),
+    "latency": ("Latency, 99th percentile", "less is better", lambda m: m["name"].endswith("p99") and not m.get("firstMinute")),
     "start": ("Time to the first produce", "less is better", lambda m: m["unit"] == "s" and "first produce" in m["name"]),
 }
 
@@ -57,18 +74,32 @@ def rows(cells, wanted):
                 break
 
 
+def title(cell: dict) -> str:
+    """Results of older versions have only the code."""
+    return cell.get("title", cell["name"])
+
+
+def replicated(cells: list[dict], prefix: str) -> list[tuple[dict, dict]]:
+    """As rows(), with the measure's name in place of the description."""
+    return [
+        ({**cell, "description": name}, measure)
+        for key, name in REPLICATED
+        for cell, measure in rows([it for it in cells if it["name"] == key], lambda m, name=name: m["name"] == prefix + name)
+    ]
+
+
 def shorter(words, most=62):
     return words if len(words) <= most else words[: most - 1].rstrip(" ,") + "…"
 
 
-def chart(result, title, better, found):
+def chart(result, heading, note, found):
     width, height = LABEL + BAR + VALUE, TOP + ROW * len(found) + 8
     names, conditions = result["names"], result["conditions"]
     out = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}" role="img">',
-        f"<title>{html.escape(title)}</title><style>{STYLE}</style>",
-        text(0, 18, title, "title"),
-        text(0, 38, f"{better}; medians of {conditions['rounds']} rounds, {conditions['processors']} processors", "quiet"),
+        f"<title>{html.escape(heading)}</title><style>{STYLE}</style>",
+        text(0, 18, heading, "title"),
+        text(0, 38, f"{note}, {conditions['processors']} processors", "quiet"),
     ]
     x = LABEL
     for who in ("moldau", "peer"):
@@ -78,7 +109,7 @@ def chart(result, title, better, found):
     for i, (cell, measure) in enumerate(found):
         y = TOP + ROW * i
         out.append(text(0, y + 11, shorter(cell["description"])))
-        out.append(text(0, y + 26, f"{cell['name']}, {measure['unit']}", "quiet"))
+        out.append(text(0, y + 26, f"{title(cell)}, {measure['unit']}", "quiet"))
         values = {who: measure[who]["median"] for who in ("moldau", "peer")}
         longest = max(values.values()) or 1
         for line, (who, value) in enumerate(values.items()):
@@ -103,11 +134,17 @@ def main():
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     result = load(sys.argv[1:])
-    for name, (title, better, wanted) in CHARTS.items():
-        found = list(rows(result["cells"], wanted))
+    medians = f"medians of {result['conditions']['rounds']} rounds"
+    charts = {
+        name: (heading, f"{better}; {medians}", list(rows(result["cells"], wanted)))
+        for name, (heading, better, wanted) in CHARTS.items()
+    }
+    charts["replicated"] = ("Three replicas, acks=all", f"warm; {medians}", replicated(result["cells"], ""))
+    charts["first-minute"] = ("Three replicas, first minute", "with the JIT compiler; one run", replicated(result["cells"], FIRST_MINUTE))
+    for name, (heading, note, found) in charts.items():
         if found:
             file = pathlib.Path(f"{name}.svg")
-            file.write_text(chart(result, title, better, found), encoding="utf-8")
+            file.write_text(chart(result, heading, note, found), encoding="utf-8")
             print(file)
 
 

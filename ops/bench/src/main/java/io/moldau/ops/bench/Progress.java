@@ -39,8 +39,9 @@ final class Progress {
     }
 
     void figures(Map<Measure, Double> values) {
-        if (!values.isEmpty()) {
+        if (!values.keySet().stream().allMatch(Measure::isOfFirstMinute)) {
             notes.accept(values.entrySet().stream()
+                    .filter(it -> !it.getKey().isOfFirstMinute())
                     .limit(SHOWN_FIGURES)
                     .map(it -> (it.getKey().name() + " " + Report.number(it.getValue()) + " "
                                     + it.getKey().unit())

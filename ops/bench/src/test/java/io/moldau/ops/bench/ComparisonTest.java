@@ -88,6 +88,62 @@ class ComparisonTest {
         assertThat(report.table()).contains("x failed with A: no luck");
     }
 
+    private record Prepared(Noted cell, List<String> steps, String failsWith) implements Cell {
+        @Override
+        public String name() {
+            return cell.name();
+        }
+
+        @Override
+        public String description() {
+            return "";
+        }
+
+        @Override
+        public Findings prepare(Stage stage) {
+            steps.add("warm" + stage.subject().name());
+            if (failsWith.equals(stage.subject().name())) {
+                throw new BenchFailure("does not start");
+            }
+            return new Findings().put(Measure.told("warm-up", "s"), 7);
+        }
+
+        @Override
+        public Findings measure(Stage stage) {
+            return cell.measure(stage);
+        }
+    }
+
+    @Test
+    void bothAreWarmBeforeEitherIsMeasured() throws Exception {
+        Report report = run(new Prepared(new Noted("x", ""), measured, ""));
+
+        assertThat(measured).startsWith("warmA", "warmB", "xA", "xB");
+        assertThat(report.rounds()).extracting(it -> it.values().size()).containsExactly(2, 2, 1, 1, 1, 1);
+    }
+
+    @Test
+    void aBrokerThatCannotBePreparedIsNotMeasured() throws Exception {
+        Report report = run(new Prepared(new Noted("x", ""), measured, "B"));
+
+        assertThat(measured).containsExactly("warmA", "warmB", "xA", "xA", "xA");
+        assertThat(report.table()).containsOnlyOnce("x failed with B: does not start");
+    }
+
+    @Test
+    void resultsAndProgressComeWhileItRuns() throws Exception {
+        List<Report> saved = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+
+        new Comparison(stages, clock, () -> 0.5, notes::add)
+                .run(Map.of(), List.of(new Noted("x", ""), new Noted("y", "")), 2, saved::add);
+
+        assertThat(saved).extracting(it -> it.rounds().size()).containsExactly(4, 8);
+        assertThat(notes)
+                .anyMatch(it -> it.endsWith("cell 2 of 2, y, round 1 of 2, B"))
+                .contains("  cost 8.00 s");
+    }
+
     @Test
     void whenStoppedItTellsWhatThereIs() throws Exception {
         var stopping = new Cell() {

@@ -77,6 +77,28 @@ class ReportTest {
                 .contains("\"broker\":\"peer\",\"round\":1,\"loadAverage\":0.5,\"failure\":\"it has ended\"");
     }
 
+    @Test
+    void aRateThatWasNotSustainedIsReported() {
+        Measure first = Measure.SUSTAINED.ofFirstMinute();
+        var report = new Report(
+                Map.of(),
+                List.of("Moldau", "Other"),
+                List.of(new Named("C3", "three nodes")),
+                List.of(
+                        round("C3", 0, 1, Map.of(Measure.SUSTAINED, 99.5, first, 100.0)),
+                        round("C3", 1, 1, Map.of(Measure.SUSTAINED, 100.0, first, 40.0)),
+                        round("C3", 0, 2, Map.of(Measure.SUSTAINED, 100.0)),
+                        round("C3", 1, 2, Map.of(Measure.SUSTAINED, 80.0))));
+
+        assertThat(report.table())
+                .contains("replicated-produce-only: Other did not sustain the rate in 1 of 2 rounds")
+                .contains("Other did not sustain the rate in its first minute")
+                .doesNotContain("Moldau did not sustain");
+        assertThat(Json.line(report.json()))
+                .contains("\"name\":\"C3\",\"title\":\"replicated-produce-only\"", "\"firstMinute\":true")
+                .containsOnlyOnce("\"sustained\":false");
+    }
+
     private static Round round(String cell, int subject, int number, Map<Measure, Double> values) {
         return new Round(cell, subject, number, 0.5, values, Optional.empty());
     }

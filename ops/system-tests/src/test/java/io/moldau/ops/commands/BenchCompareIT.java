@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +39,7 @@ class BenchCompareIT {
                 "--seconds",
                 "1",
                 "--cells",
-                "P4,F1",
+                "P4,read-large",
                 "--folder",
                 folder.toString(),
                 "--out",
@@ -73,13 +74,59 @@ class BenchCompareIT {
     }
 
     @Test
+    @LongForm(shortForm = "whatCannotBeMeasuredIsToldAndTheRestGoesOn")
+    void clustersOfBothAreMeasuredWarmAndInTheirFirstMinute() throws Exception {
+        List<String> cells = List.of("replicated", "replicated-max", "backlog", "replicated-idle", "replicated-tls");
+        String peer = NodeProcess.launcher()
+                + " start {settings} --data {dir}/data -o node.id={id} -o process.roles=broker,controller"
+                + " -o listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controllerPort}"
+                + " -o controller.listener.names=CONTROLLER -o controller.quorum.voters={voters} -o admin.listener=";
+
+        Launch launch = Launch.of(
+                folder,
+                "",
+                900,
+                "bench",
+                "compare",
+                "--quick",
+                "--first-minute",
+                "--json",
+                "--cells",
+                String.join(",", cells),
+                "--folder",
+                folder.toString(),
+                "--peer-command",
+                peer);
+
+        assertThat(launch.status()).as(launch.error()).isZero();
+        JsonNode found = JSON.readTree(launch.out()).get("cells");
+        assertThat(found).extracting(it -> it.get("title").asText()).containsExactlyElementsOf(cells);
+        assertThat(measuresWithRatio(found.get(0)))
+                .contains("acknowledged, p99", "end to end, p50", "first minute with JIT: end to end, p99");
+        assertThat(found.at("/0/rounds")).hasSize(2).allMatch(it -> it.has("sustained"));
+        assertThat(measuresWithRatio(found.get(1)))
+                .as("it finds the cluster of the first cell")
+                .contains("throughput")
+                .noneMatch(it -> it.startsWith("first minute"));
+        assertThat(measuresWithRatio(found.get(2))).contains("acknowledged, p99", "backlog read");
+        assertThat(measuresWithRatio(found.get(4))).contains("first minute with JIT: acknowledged, p50");
+    }
+
+    private static List<String> measuresWithRatio(JsonNode cell) {
+        return StreamSupport.stream(cell.get("measures").spliterator(), false)
+                .filter(it -> it.get("ratio").asDouble() > 0)
+                .map(it -> it.get("name").asText())
+                .toList();
+    }
+
+    @Test
     void everyCellHasFigures() throws Exception {
         assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
 
         Launch launch = Launch.of(
                 folder,
                 "",
-                1200,
+                1800,
                 "bench",
                 "compare",
                 "--quick",

@@ -4,7 +4,9 @@ import io.moldau.ops.bench.cell.DrainCell.Filling;
 import io.moldau.ops.bench.load.Batches;
 import io.moldau.ops.bench.load.FetchLoad;
 import io.moldau.ops.bench.load.ProduceLoad;
+import io.moldau.ops.bench.node.Nodes;
 import io.moldau.wire.record.Compression;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,12 +21,14 @@ public final class Cells {
 
     private Cells() {}
 
-    /// In the order in which they run: the idle node is looked at after the load.
+    /// In the order in which they run: the idle node is looked at after the load, and cells that share nodes follow
+    /// each other.
     ///
     /// @param ofClients cells whose load comes from Kafka's clients
     public static List<Cell> all(List<Cell> ofClients) {
         return Stream.of(producing(), reading(), ofClients, waiting(), ofWholeNodes(), ClusterCells.all())
                 .flatMap(List::stream)
+                .sorted(Comparator.comparing(Cell::nodes))
                 .toList();
     }
 
@@ -164,7 +168,13 @@ public final class Cells {
                                 .acksAll()
                                 .megabytesPerSecond(10),
                         15_000),
-                new FailoverCell("C4", "three nodes: a leader stops, a leader dies, the controller dies"));
+                new FailoverCell("C4", "three nodes: a leader stops, a leader dies, the controller dies"),
+                new CreateTopicsCell(
+                        "create-topics",
+                        "create 100 topics of 10 partitions at once, until every partition has accepted a record",
+                        Nodes.OWN,
+                        100,
+                        10));
     }
 
     private static Cell produce(String name, String what, ProduceLoad load, long warmUp) {

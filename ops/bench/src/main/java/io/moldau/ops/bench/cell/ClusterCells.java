@@ -50,6 +50,22 @@ final class ClusterCells {
                         "as replicated, but at 2 MB/s and fsynced before it is acknowledged",
                         Nodes.CLUSTER,
                         workload("flushed", FOUR_PRODUCERS.megabytesPerSecond(2), true)),
+                new BacklogCell(
+                        "backlog",
+                        "as replicated, while another consumer reads 1 GB of old records from the disk again and again",
+                        steady,
+                        ProduceLoad.of("old", Batches.of(256, 1024))
+                                .partitions(6, 2)
+                                .replicas(NODES)
+                                .connections(NODES, IN_FLIGHT)
+                                .acksAll(),
+                        1_000),
+                new CreateTopicsCell(
+                        "replicated-create-topics",
+                        "as create-topics, but 3 partitions with three replicas each",
+                        Nodes.CLUSTER,
+                        100,
+                        3),
                 new TrafficCell(
                         "replicated-many",
                         "three replicas, 1,000 partitions: 50 producers, 250 requests/s of four 1 KiB batches, a consumer",

@@ -6,7 +6,7 @@ import io.moldau.ops.bench.node.Stage;
 import io.moldau.ops.bench.node.Usage;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ final class IdleClusterCell implements Cell {
     private final String description;
     private final String topic;
     private final int partitions;
-    private final Map<Stage, Reading> lastReadings = new IdentityHashMap<>();
+    private final Map<Stage, Reading> lastReadings = new HashMap<>();
 
     private record Reading(long nanos, Optional<Usage> usage) {}
 

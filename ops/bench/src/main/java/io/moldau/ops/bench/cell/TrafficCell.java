@@ -35,9 +35,6 @@ public record TrafficCell(String name, String description, Nodes nodes, Workload
     /// Before every round, for new connections and fetch sessions to settle.
     private static final Duration LEAD_IN = Duration.ofMillis(500);
 
-    /// The compiler counts calls, so a higher rate warms a node sooner.
-    private static final double WARM_UP_SPEED = 4;
-
     /// Above this rate a topic is deleted after each use, or a few rounds would fill the page cache and the disk.
     private static final double MOST_KEPT_BYTES_PER_SECOND = 20e6;
 
@@ -61,7 +58,7 @@ public record TrafficCell(String name, String description, Nodes nodes, Workload
                             stage,
                             cluster,
                             stage.clusterWarmUp(),
-                            time -> traffic.run(Amount.of(time), WARM_UP_SPEED))));
+                            time -> traffic.run(Amount.of(time), WarmUp.SPEED))));
         }
         return findings.putAll(use(stage, cluster, traffic -> {
             // One topic takes the whole warm-up, so its steps share the disk space of one round.

@@ -5,12 +5,16 @@ import io.moldau.ops.bench.node.Stage;
 import io.moldau.ops.bench.node.Usage;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /// Keeps a load running until the JIT compilers of the nodes are quiet, or the time for a warm-up is over.
 final class WarmUp {
 
     static final Measure TIME = Measure.told("warm-up", "s");
+
+    /// A factor for a fixed rate. The compiler counts calls, so a higher rate warms a node sooner.
+    static final double SPEED = 4;
 
     private static final Duration STEP = Duration.ofSeconds(5);
 
@@ -37,7 +41,7 @@ final class WarmUp {
             if (isQuiet(cluster.usageSince(before), cluster.nodes().size(), seconds)) {
                 break;
             }
-            left = longest.minusNanos(stage.clock().nanos() - began).withNanos(0);
+            left = longest.minusNanos(stage.clock().nanos() - began).truncatedTo(ChronoUnit.SECONDS);
         }
         return new Findings().put(TIME, stage.clock().secondsSince(began));
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /// Cells of `moldau bench compare` whose load comes from Kafka's own clients: what takes many kinds of requests, and a
@@ -28,7 +29,7 @@ final class BenchClientCells {
 
     static List<Cell> all(Clients clients) {
         var transactions = new BenchTransactions(clients);
-        return List.of(
+        List<Cell> ofOneNode = List.of(
                 new BenchProduceCell("U1", "produce by Kafka's Java producer as it is, records of 1 KiB", clients),
                 new BenchConsumeCell("U2", "read by Kafka's Java consumer as it is, records of 1 KiB", clients),
                 new BenchTransactionsCell("X1", "transactions of 10 records from 4 producers", transactions),
@@ -42,6 +43,8 @@ final class BenchClientCells {
                         4),
                 new BenchCommitsCell("G1", "offsets committed one after the other by 10 groups", clients),
                 new BenchShareCell("Q1", "read and accept by Kafka's share consumer, records of 1 KiB", clients));
+        return Stream.concat(ofOneNode.stream(), OpenMessagingTraffic.cells(clients).stream())
+                .toList();
     }
 
     static Properties properties(Target target) {

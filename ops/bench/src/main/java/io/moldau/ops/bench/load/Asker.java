@@ -21,6 +21,8 @@ import io.moldau.wire.message.MetadataRequestData;
 import io.moldau.wire.message.MetadataRequestData.MetadataRequestTopic;
 import io.moldau.wire.message.MetadataResponseData;
 import io.moldau.wire.message.MetadataResponseData.MetadataResponseTopic;
+import io.moldau.wire.message.ProduceRequestData;
+import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
 import io.moldau.wire.message.ProduceResponseData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -49,6 +51,9 @@ public final class Asker {
     private static final short INIT_PRODUCER_ID = 1;
     private static final short DESCRIBE_QUORUM = 0;
     private static final int TIMEOUT_MS = 60_000;
+    /// Shorter than a connection waits, so that a slow broker responds with an error that can be retried.
+    private static final int PRODUCE_TIMEOUT_MS = 15_000;
+
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
 
@@ -129,17 +134,27 @@ public final class Asker {
 
     /// The topic, if every partition of it has a leader by now.
     public Optional<Topic> find(String name) throws IOException {
+        return findAll(List.of(name)).stream().findFirst();
+    }
+
+    /// Those of the topics whose partitions all have a leader.
+    List<Topic> findAll(List<String> names) throws IOException {
         var request = new MetadataRequestData()
-                .setTopics(List.of(new MetadataRequestTopic().setName(name)))
+                .setTopics(names.stream()
+                        .map(name -> new MetadataRequestTopic().setName(name))
+                        .toList())
                 .setAllowAutoTopicCreation(false);
-        var answer = call(ApiKey.METADATA, METADATA, request, MetadataResponseData.class);
-        MetadataResponseTopic topic = answer.topics().getFirst();
-        if (topic.errorCode() != 0) {
-            return Optional.empty();
-        }
+        var response = call(ApiKey.METADATA, METADATA, request, MetadataResponseData.class);
         Map<Integer, InetSocketAddress> brokers = new HashMap<>();
-        answer.brokers()
+        response.brokers()
                 .forEach(broker -> brokers.put(broker.nodeId(), new InetSocketAddress(broker.host(), broker.port())));
+        return response.topics().stream()
+                .filter(topic -> topic.errorCode() == 0)
+                .flatMap(topic -> withLeaders(topic, brokers).stream())
+                .toList();
+    }
+
+    private static Optional<Topic> withLeaders(MetadataResponseTopic topic, Map<Integer, InetSocketAddress> brokers) {
         var leaders = new InetSocketAddress[topic.partitions().size()];
         for (var partition : topic.partitions()) {
             InetSocketAddress leader = brokers.get(partition.leaderId());
@@ -148,7 +163,7 @@ public final class Asker {
             }
             leaders[partition.partitionIndex()] = leader;
         }
-        return Optional.of(new Topic(name, List.of(leaders)));
+        return Optional.of(new Topic(Objects.requireNonNullElse(topic.name(), ""), List.of(leaders)));
     }
 
     /// How many topics begin so and have leaders in all partitions.
@@ -253,6 +268,33 @@ public final class Asker {
             }
         }
         return true;
+    }
+
+    /// Sends one request with acks=all to each leader, and then reads the responses.
+    List<ProduceResponseData> produce(Map<InetSocketAddress, List<TopicProduceData>> byLeader) throws IOException {
+        List<RawClient> clients = new ArrayList<>();
+        try {
+            for (var entry : byLeader.entrySet()) {
+                clients.add(connect(entry.getKey()));
+                var request = new ProduceRequestData()
+                        .setAcks((short) -1)
+                        .setTimeoutMs(PRODUCE_TIMEOUT_MS)
+                        .setTransactionalId(null)
+                        .setTopicData(entry.getValue());
+                clients.getLast().send(ApiKey.PRODUCE, ProduceFrame.VERSION, request);
+            }
+            List<ProduceResponseData> responses = new ArrayList<>();
+            for (RawClient client : clients) {
+                responses.add(client.receive(ApiKey.PRODUCE, ProduceFrame.VERSION, ProduceResponseData.class));
+            }
+            return responses;
+        } catch (MalformedMessageException e) {
+            throw new IOException("The response to Produce cannot be read.", e);
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
+        }
     }
 
     /// An id for a producer whose duplicates are to be found.

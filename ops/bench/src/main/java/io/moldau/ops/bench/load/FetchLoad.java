@@ -23,4 +23,8 @@ public record FetchLoad(
     public FetchLoad onlyCommitted() {
         return new FetchLoad(topic, maxWaitMs, minBytes, maxBytes, partitionMaxBytes, true);
     }
+
+    public FetchLoad withoutWaiting() {
+        return new FetchLoad(topic, 0, minBytes, maxBytes, partitionMaxBytes, readCommitted);
+    }
 }

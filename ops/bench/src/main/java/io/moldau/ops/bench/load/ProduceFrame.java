@@ -49,13 +49,15 @@ final class ProduceFrame {
                 .setAcks(acks)
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTransactionalId(transaction)
-                .setTopicData(List.of(new TopicProduceData()
-                        .setName(topic)
-                        .setPartitionData(partitions.stream()
-                                .map(index -> new PartitionProduceData()
-                                        .setIndex(index)
-                                        .setRecords(HeapRecords.of(batch)))
-                                .toList())));
+                .setTopicData(List.of(topicData(topic, partitions, batch)));
+    }
+
+    static TopicProduceData topicData(String topic, List<Integer> partitions, ByteBuffer batch) {
+        return new TopicProduceData()
+                .setName(topic)
+                .setPartitionData(partitions.stream()
+                        .map(index -> new PartitionProduceData().setIndex(index).setRecords(HeapRecords.of(batch)))
+                        .toList());
     }
 
     /// The request to send next. Its sequences follow those of the one before, if the producer has an id.

@@ -5,10 +5,12 @@ package io.moldau.ops.bench.node;
 public enum Nodes {
     /// The single nodes of [Stage#shared] and [Stage#encrypted].
     SINGLE,
-    /// None: the cell starts its own.
+    /// A single node without the topics of earlier cells.
     OWN,
     /// Three nodes.
     CLUSTER,
     /// Three nodes with TLS for clients, between brokers and between controllers.
-    TLS_CLUSTER
+    TLS_CLUSTER,
+    /// Three nodes for consumer groups, whose offsets topic would add 50 partitions to the other cells.
+    CLUSTER_WITH_GROUPS
 }

@@ -4,11 +4,15 @@ import io.moldau.ops.bench.load.BenchFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Brings the operating system's page cache into a known state. Needs no rights.
 public final class PageCache {
@@ -47,12 +51,30 @@ public final class PageCache {
     ///
     /// @throws BenchFailure if there are none, or this system cannot do it
     public static void evict(Path folder, String topic) throws IOException, InterruptedException {
-        List<Path> segments;
-        try (Stream<Path> files = Files.walk(folder)) {
-            segments = files.filter(file -> file.toString().contains("/" + topic + "-0/"))
-                    .filter(file -> file.toString().endsWith(".log"))
-                    .toList();
-        }
+        evict(folder, topic, 0);
+    }
+
+    /// The same for any partition.
+    public static void evict(Path folder, String topic, int partition) throws IOException, InterruptedException {
+        String directory = "/" + topic + "-" + partition + "/";
+        List<Path> segments = new ArrayList<>();
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (file.toString().contains(directory) && file.toString().endsWith(".log")) {
+                    segments.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                // A running broker replaces its checkpoint files.
+                return failure instanceof NoSuchFileException
+                        ? FileVisitResult.CONTINUE
+                        : super.visitFileFailed(file, failure);
+            }
+        });
         if (segments.isEmpty()) {
             throw new BenchFailure("no segment file of topic " + topic + " is in " + folder);
         }

@@ -243,7 +243,7 @@ public final class Stage implements AutoCloseable {
         return nodes.stream().filter(node -> node != plain && node != encrypted && !ofCluster.contains(node));
     }
 
-    /// Discards all nodes but the shared ones.
+    /// Discards all nodes but the shared ones, and a shared cluster that has lost a node.
     public void endCell() throws IOException {
         members.clear();
         if (sharedCluster != null && !sharedCluster.nodes().stream().allMatch(BenchNode::isAlive)) {
@@ -254,6 +254,8 @@ public final class Stage implements AutoCloseable {
         for (BenchNode node : left) {
             discard(node);
         }
+        // The first minute of the nodes that stay is over, whether or not a cell has measured it.
+        nodes.forEach(node -> node.isFirst(FIRST_LOAD));
     }
 
     /// Kills a node if it still runs, starts it again on its data, and waits for nothing.

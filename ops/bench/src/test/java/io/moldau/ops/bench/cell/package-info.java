@@ -1,0 +1,4 @@
+@NullMarked
+package io.moldau.ops.bench.cell;
+
+import org.jspecify.annotations.NullMarked;
