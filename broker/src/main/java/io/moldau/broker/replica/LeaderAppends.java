@@ -33,13 +33,14 @@ final class LeaderAppends {
     void appendAsLeader(BufferRecords records, AppendTerms terms, AppendCallback callback) {
         if (partition.mailbox.tryEnter()) {
             AppendOutcome outcome;
+            long committed = partition.highWatermark();
             int leaderEpoch = partition.role().leaderEpoch();
             try {
                 outcome = append(records.buffer(), terms);
             } finally {
                 partition.mailbox.exit();
             }
-            afterAppend(outcome, records.sizeInBytes());
+            afterAppend(outcome, records.sizeInBytes(), committed);
             callback.appended(outcome, leaderEpoch);
             return;
         }
@@ -47,8 +48,9 @@ final class LeaderAppends {
         partition.mailbox.submit(() -> {
             try {
                 int size = records.sizeInBytes();
+                long before = partition.highWatermark();
                 AppendOutcome outcome = append(records.buffer(), terms);
-                afterAppend(outcome, size);
+                afterAppend(outcome, size, before);
                 callback.appended(outcome, partition.role().leaderEpoch());
             } finally {
                 // Not before the callback, which may retain them for another try.
@@ -77,8 +79,9 @@ final class LeaderAppends {
         partition.mailbox.submit(() -> {
             for (QueuedAppend it = next.get(); it != null; it = next.get()) {
                 int size = it.records().sizeInBytes();
+                long before = partition.highWatermark();
                 AppendOutcome outcome = append(it.records().buffer(), it.terms());
-                afterAppend(outcome, size);
+                afterAppend(outcome, size, before);
                 try {
                     it.callback().appended(outcome, partition.role().leaderEpoch());
                 } catch (RuntimeException e) {
@@ -112,11 +115,10 @@ final class LeaderAppends {
         }
     }
 
-    private void afterAppend(AppendOutcome outcome, int bytes) {
+    private void afterAppend(AppendOutcome outcome, int bytes, long highWatermarkBefore) {
         if (outcome instanceof AppendOutcome.Appended appended) {
             partition.traffic().produced(bytes, appended.lastOffset() - appended.baseOffset() + 1);
-            partition.changed(bytes);
-            partition.completeWaits();
+            partition.appended(bytes, highWatermarkBefore);
         } else if (outcome instanceof AppendOutcome.Rejected) {
             partition.traffic().produceFailed();
         }

@@ -192,7 +192,8 @@ public final class Partition {
         return leadership;
     }
 
-    boolean isRetired() {
+    /// Whether the replica has left this node, or its disk has failed. Another object takes its place if it returns.
+    public boolean isRetired() {
         return retired;
     }
 
@@ -388,7 +389,9 @@ public final class Partition {
         long before = highWatermark;
         raise(to);
         if (tell && highWatermark != before) {
-            changed(0);
+            for (PartitionWatcher watcher : watchers) {
+                watcher.highWatermarkRose();
+            }
             completeWaits();
         }
     }
@@ -613,6 +616,18 @@ public final class Partition {
     /// Whether anybody watches.
     public boolean isWatched() {
         return watchers.length > 0;
+    }
+
+    /// @param highWatermarkBefore read before the append
+    void appended(int bytes, long highWatermarkBefore) {
+        if (highWatermark != highWatermarkBefore) {
+            changed(bytes);
+            completeWaits();
+            return;
+        }
+        for (PartitionWatcher watcher : watchers) {
+            watcher.appendedUncommitted(bytes);
+        }
     }
 
     void changed(int bytes) {

@@ -10,4 +10,14 @@ public interface PartitionWatcher {
 
     /// @param bytes how many bytes became readable, 0 for other changes
     void partitionChanged(int bytes);
+
+    /// The log has grown and the high watermark has not risen, so only followers can read more.
+    default void appendedUncommitted(int bytes) {
+        partitionChanged(bytes);
+    }
+
+    /// The high watermark has risen, and nothing else has changed.
+    default void highWatermarkRose() {
+        partitionChanged(0);
+    }
 }

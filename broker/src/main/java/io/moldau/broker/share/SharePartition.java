@@ -644,6 +644,10 @@ public final class SharePartition implements PartitionWatcher {
         tell(bytes);
     }
 
+    /// Share consumers read only committed records.
+    @Override
+    public void appendedUncommitted(int bytes) {}
+
     private void tell(int bytes) {
         for (PartitionWatcher watcher : watchers) {
             watcher.partitionChanged(bytes);

@@ -70,9 +70,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     }
 
     private FetchSession newSession(RequestContext context, FetchRequestData request) {
+        boolean follower = replicaId(context, request) >= 0;
         var session = new FetchSession(
                 usesTopicIds(context),
-                replicaId(context, request) >= 0,
+                follower,
+                follower && !services.readReplicas().isOn(),
                 services.time().nanoseconds());
         synchronized (session) {
             update(session, request);

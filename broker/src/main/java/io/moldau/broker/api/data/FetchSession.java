@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import java.util.function.Consumer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -36,6 +37,14 @@ final class FetchSession {
     private final AtomicReference<@Nullable FetchedPartition> changed = new AtomicReference<>();
     private final ArrayDeque<FetchedPartition> queue = new ArrayDeque<>();
 
+    /// Null where the client learns of every high watermark at once.
+    private final @Nullable DeferredWatermarks watermarks;
+
+    private final Consumer<FetchedPartition> sendWatermark = entry -> {
+        entry.watermarkDue = true;
+        enqueue(entry);
+    };
+
     /// The fetch that waits for changes; written under the monitor.
     private volatile @Nullable PendingFetch pending;
 
@@ -53,6 +62,12 @@ final class FetchSession {
     /// @param usesTopicIds whether its client names topics by id
     /// @param privileged whether its client is a follower
     FetchSession(boolean usesTopicIds, boolean privileged, long nowNanos) {
+        this(usesTopicIds, privileged, false, nowNanos);
+    }
+
+    /// @param defersWatermarks see [DeferredWatermarks]
+    FetchSession(boolean usesTopicIds, boolean privileged, boolean defersWatermarks, long nowNanos) {
+        this.watermarks = defersWatermarks ? new DeferredWatermarks(nowNanos) : null;
         this.usesTopicIds = usesTopicIds;
         this.privileged = privileged;
         this.createdNanos = nowNanos;
@@ -228,6 +243,30 @@ final class FetchSession {
                 enqueue(earliest);
             }
             earliest = next;
+        }
+    }
+
+    boolean defersWatermarks() {
+        return watermarks != null;
+    }
+
+    /// From any thread: the client may not know the entry's high watermark. False if this session does not defer it.
+    boolean deferWatermark(FetchedPartition entry) {
+        if (watermarks == null) {
+            return false;
+        }
+        watermarks.add(entry);
+        return true;
+    }
+
+    /// Queues the partitions whose high watermark is deferred no longer.
+    ///
+    /// @param all whether the fetch responds in any case
+    void collectWatermarks(boolean all, long nowNanos) {
+        if (watermarks != null && all) {
+            watermarks.drain(sendWatermark);
+        } else if (watermarks != null) {
+            watermarks.sweep(nowNanos, sendWatermark);
         }
     }
 

@@ -18,10 +18,12 @@ final class FetchedPartition implements PartitionWatcher {
     record Key(Uuid topicId, String topic, int partition) {}
 
     private static final VarHandle LISTED;
+    private static final VarHandle DEFERRED;
 
     static {
         try {
             LISTED = MethodHandles.lookup().findVarHandle(FetchedPartition.class, "listed", boolean.class);
+            DEFERRED = MethodHandles.lookup().findVarHandle(FetchedPartition.class, "deferred", boolean.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -43,6 +45,15 @@ final class FetchedPartition implements PartitionWatcher {
     long sentHighWatermark = -1L;
 
     long sentLogStartOffset = -1L;
+
+    /// Whether the high watermark is sent even without records, in a session that defers it.
+    boolean watermarkDue;
+
+    /// [#sentHighWatermark] at the last sweep of [DeferredWatermarks].
+    long sentAtSweep;
+
+    /// Among the session's [DeferredWatermarks].
+    private volatile boolean deferred;
 
     /// The replica to read; null while there is none here.
     @Nullable
@@ -76,6 +87,29 @@ final class FetchedPartition implements PartitionWatcher {
             session.list(this);
         }
         session.changed(bytes);
+    }
+
+    @Override
+    public void appendedUncommitted(int bytes) {
+        if (session.privileged()) {
+            partitionChanged(bytes);
+        }
+    }
+
+    @Override
+    public void highWatermarkRose() {
+        if (!session.deferWatermark(this)) {
+            partitionChanged(0);
+        }
+    }
+
+    /// @return false if it was marked already
+    boolean markDeferred() {
+        return !deferred && DEFERRED.compareAndSet(this, false, true);
+    }
+
+    void clearDeferred() {
+        deferred = false;
     }
 
     /// Reads this replica from now on, or none.

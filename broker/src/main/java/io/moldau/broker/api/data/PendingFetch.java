@@ -107,8 +107,19 @@ final class PendingFetch implements Runnable {
         boolean isNews() {
             return !(read instanceof PartitionRead.Data data)
                     || data.records().sizeInBytes() > 0
-                    || data.highWatermark() != entry.sentHighWatermark
+                    || (data.highWatermark() != entry.sentHighWatermark && !mayDeferWatermark())
                     || data.logStartOffset() != entry.sentLogStartOffset;
+        }
+
+        private boolean mayDeferWatermark() {
+            return entry.session.defersWatermarks() && entry.sentHighWatermark >= 0 && !entry.watermarkDue;
+        }
+
+        /// It is left out of the response, so its high watermark must not be forgotten.
+        void skip() {
+            if (read instanceof PartitionRead.Data data && data.highWatermark() != entry.sentHighWatermark) {
+                entry.session.deferWatermark(entry);
+            }
         }
 
         void release() {
@@ -199,6 +210,9 @@ final class PendingFetch implements Runnable {
             synchronized (session) {
                 boolean mayWaitForDisk = !onEventLoop;
                 session.collectChanges();
+                // Read once: a response for the timeout has to carry all deferred high watermarks.
+                boolean ending = over;
+                session.collectWatermarks(ending, context.receivedNanos());
                 if (bindAll() && onEventLoop) {
                     if (!context.coldReads().spend()) {
                         services.readers().execute(() -> look(false));
@@ -206,11 +220,11 @@ final class PendingFetch implements Runnable {
                     }
                     mayWaitForDisk = true;
                 }
-                response = collect(mayWaitForDisk);
+                response = collect(mayWaitForDisk, ending);
                 if (response == null && !session.isWatching()) {
                     session.startWatching();
                     bindAll();
-                    response = collect(mayWaitForDisk); // once more, now that nothing goes unseen
+                    response = collect(mayWaitForDisk, ending); // once more, now that nothing goes unseen
                 }
                 if (response == null) {
                     session.setPending(this);
@@ -273,21 +287,15 @@ final class PendingFetch implements Runnable {
 
     /// Connects every queued entry with its replica. True if one of them would read what may not be in memory.
     private boolean bindAll() {
+        if (session.queue().isEmpty()) {
+            return false;
+        }
         boolean cold = false;
+        boolean mayReplicate = terms.isFollower() && context.rights().allowCluster(AclOperation.CLUSTER_ACTION);
         for (FetchedPartition entry : session.queue()) {
-            Partition partition = entry.partition;
             entry.bindError = Errors.NONE;
             try {
-                String topic = session.usesTopicIds()
-                        ? services.partitions().topicName(entry.key.topicId())
-                        : entry.key.topic();
-                if (!mayFetch(topic)) {
-                    throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED);
-                }
-                partition = services.partitions().online(new TopicPartition(topic, entry.key.partition()));
-                if (session.usesTopicIds() && !partition.topicId().equals(entry.key.topicId())) {
-                    throw new ApiException(Errors.INCONSISTENT_TOPIC_ID);
-                }
+                Partition partition = replicaOf(entry, mayReplicate);
                 entry.bind(partition, session.isWatching() && !session.isClosed());
                 long end = terms.isFollower() ? partition.logEndOffset() : partition.highWatermark();
                 cold |= entry.fetchOffset < end && !partition.isHot(entry.fetchOffset);
@@ -299,14 +307,30 @@ final class PendingFetch implements Runnable {
         return cold;
     }
 
-    private boolean mayFetch(String topic) {
-        return terms.isFollower()
-                ? context.rights().allowCluster(AclOperation.CLUSTER_ACTION)
-                : context.rights().allowTopic(AclOperation.READ, topic);
+    /// The replica is looked up only when the entry has none that works; the rights are checked every time.
+    private Partition replicaOf(FetchedPartition entry, boolean mayReplicate) {
+        Partition bound = entry.partition;
+        if (bound != null && !bound.isRetired()) {
+            authorize(bound.topicPartition().topic(), mayReplicate);
+            return bound;
+        }
+        String topic = session.usesTopicIds() ? services.partitions().topicName(entry.key.topicId()) : entry.key.topic();
+        authorize(topic, mayReplicate);
+        Partition partition = services.partitions().online(new TopicPartition(topic, entry.key.partition()));
+        if (session.usesTopicIds() && !partition.topicId().equals(entry.key.topicId())) {
+            throw new ApiException(Errors.INCONSISTENT_TOPIC_ID);
+        }
+        return partition;
+    }
+
+    private void authorize(String topic, boolean mayReplicate) {
+        if (terms.isFollower() ? !mayReplicate : !context.rights().allowTopic(AclOperation.READ, topic)) {
+            throw new ApiException(Errors.TOPIC_AUTHORIZATION_FAILED);
+        }
     }
 
     /// Reads the queued partitions. Null if the client is better served by waiting.
-    private @Nullable FetchResponseData collect(boolean mayWaitForDisk) {
+    private @Nullable FetchResponseData collect(boolean mayWaitForDisk, boolean ending) {
         List<Found> all = new ArrayList<>();
         long total = 0;
         boolean decisive = false;
@@ -334,7 +358,7 @@ final class PendingFetch implements Runnable {
             }
             decisive |= found.isDecisive(terms.isFollower(), highWatermarkMatters);
         }
-        if (!over && !session.isClosed() && !decisive && total < terms.minBytes()) {
+        if (!ending && !session.isClosed() && !decisive && total < terms.minBytes()) {
             putBack(all);
             missingBytes.set(terms.minBytes() - total);
             return null;
@@ -355,6 +379,8 @@ final class PendingFetch implements Runnable {
             found.release();
             if (terms.full() || found.isNews() || found.isWorthAnotherLook()) {
                 session.enqueue(found.entry());
+            } else {
+                found.skip();
             }
         }
     }
@@ -458,6 +484,7 @@ final class PendingFetch implements Runnable {
         for (Found found : all) {
             FetchedPartition entry = found.entry();
             if (!terms.full() && !found.isNews()) {
+                found.skip();
                 continue;
             }
             if (topic == null
@@ -489,6 +516,7 @@ final class PendingFetch implements Runnable {
 
     private PartitionData data(Found found) {
         FetchedPartition entry = found.entry();
+        entry.watermarkDue = false;
         var data = new PartitionData()
                 .setPartitionIndex(entry.key.partition())
                 .setHighWatermark(-1L)

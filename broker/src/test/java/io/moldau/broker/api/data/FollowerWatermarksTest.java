@@ -1,0 +1,217 @@
+package io.moldau.broker.api.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.net.NetworkConfig;
+import io.moldau.broker.replica.AppendTerms;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.request.RequestMetrics;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.testing.Await;
+import io.moldau.wire.message.FetchRequestData;
+import io.moldau.wire.message.FetchRequestData.FetchPartition;
+import io.moldau.wire.message.FetchRequestData.FetchTopic;
+import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.protocol.ApiKey;
+import io.moldau.wire.protocol.HeapRecords;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which fetch sessions an append and a new high watermark wake, and how followers learn the high watermark.
+class FollowerWatermarksTest {
+
+    private static final int FOLLOWER = 2;
+    private static final long SWEEP = DeferredWatermarks.SWEEP_NANOS;
+
+    @TempDir
+    Path directory;
+
+    private DataNode node;
+    private RawClient client;
+    private int sessionId;
+    private int sessionEpoch;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = new DataNode(directory, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 3);
+        node.createTopic("t", 2);
+        var replicas = List.of(1, FOLLOWER);
+        List<Integer> none = List.of();
+        for (int partition = 0; partition < 2; partition++) {
+            node.change(
+                    "t",
+                    partition,
+                    new PartitionRegistration(
+                            replicas,
+                            List.of(Uuid.ZERO, Uuid.ZERO),
+                            replicas,
+                            none,
+                            none,
+                            none,
+                            none,
+                            1,
+                            LeaderRecoveryState.RECOVERED,
+                            1,
+                            1));
+        }
+        client = new RawClient(node.address());
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        node.close();
+        assertThat(node.faults.faults()).isEmpty();
+    }
+
+    private Partition partition(int index) {
+        return node.partition("t", index);
+    }
+
+    private void append(int index) {
+        long end = partition(index).logEndOffset();
+        partition(index)
+                .appendAsLeader(HeapRecords.of(DataApisTest.batch(1, 1)), AppendTerms.ofClient(true, false), _ -> {});
+        assertThat(partition(index).logEndOffset()).isGreaterThan(end);
+    }
+
+    private void confirm(int index) {
+        long end = partition(index).logEndOffset();
+        partition(index).readAsFollower(new Partition.FollowerFetch(FOLLOWER, -1, end, 0, -1, -1), 1, true);
+        assertThat(partition(index).highWatermark()).isEqualTo(end);
+    }
+
+    private FetchedPartition watchedBy(FetchSession session) {
+        FetchedPartition entry = session.put(new FetchedPartition.Key(Uuid.ZERO, "t", 0));
+        entry.bind(partition(0), true);
+        entry.sentHighWatermark = 0;
+        session.dequeue();
+        return entry;
+    }
+
+    /// @return the high watermarks in the response, by partition
+    private Map<Integer, Long> fetch(int maxWaitMs, Map<Integer, Long> offsets) {
+        var partitions = new ArrayList<FetchPartition>();
+        offsets.forEach((index, offset) -> partitions.add(new FetchPartition()
+                .setPartition(index)
+                .setFetchOffset(offset)
+                .setPartitionMaxBytes(1 << 20)
+                .setCurrentLeaderEpoch(-1)
+                .setLastFetchedEpoch(-1)));
+        var request = new FetchRequestData()
+                .setReplicaId(FOLLOWER)
+                .setMaxWaitMs(maxWaitMs)
+                .setMinBytes(1)
+                .setMaxBytes(1 << 20)
+                .setSessionId(sessionId)
+                .setSessionEpoch(sessionEpoch++)
+                .setTopics(List.of(new FetchTopic().setTopic("t").setPartitions(partitions)));
+        var response = client.call(ApiKey.FETCH, 11, request, FetchResponseData.class);
+        assertThat(response.errorCode()).isZero();
+        sessionId = response.sessionId();
+        var watermarks = new HashMap<Integer, Long>();
+        response.responses()
+                .forEach(topic ->
+                        topic.partitions().forEach(it -> watermarks.put(it.partitionIndex(), it.highWatermark())));
+        return watermarks;
+    }
+
+    @Test
+    void aConsumerIsWokenByTheHighWatermarkAndNotByTheAppend() {
+        var session = new FetchSession(false, false, 0);
+        watchedBy(session);
+
+        append(0);
+        assertThat(session.hasChanges()).isFalse();
+
+        confirm(0);
+        assertThat(session.hasChanges()).isTrue();
+    }
+
+    @Test
+    void aFollowerIsWokenByTheAppendAndNotByTheHighWatermark() {
+        var session = new FetchSession(false, true, true, 0);
+        watchedBy(session);
+
+        append(0);
+        assertThat(session.hasChanges()).isTrue();
+        session.collectChanges();
+
+        confirm(0);
+        assertThat(session.hasChanges()).isFalse();
+    }
+
+    @Test
+    void aFollowerThatServesConsumersIsWokenByBoth() {
+        var session = new FetchSession(false, true, false, 0);
+        watchedBy(session);
+
+        append(0);
+        assertThat(session.hasChanges()).isTrue();
+        session.collectChanges();
+
+        confirm(0);
+        assertThat(session.hasChanges()).isTrue();
+    }
+
+    @Test
+    void aHighWatermarkIsSentAloneOnlyIfNoRecordsCarryItBetweenTwoSweeps() {
+        var session = new FetchSession(false, true, true, 0);
+        FetchedPartition entry = watchedBy(session);
+        append(0);
+        confirm(0);
+
+        session.collectWatermarks(false, SWEEP);
+        assertThat(session.queue()).isEmpty();
+
+        entry.sentHighWatermark = partition(0).highWatermark();
+        append(0);
+        confirm(0);
+        session.collectWatermarks(false, 2 * SWEEP);
+        session.collectWatermarks(false, 3 * SWEEP - 1);
+        assertThat(session.queue()).isEmpty();
+
+        session.collectWatermarks(false, 3 * SWEEP);
+        assertThat(session.queue()).containsExactly(entry);
+    }
+
+    @Test
+    void aFetchThatTimesOutCarriesTheHighWatermark() {
+        fetch(0, Map.of(0, 0L, 1, 0L));
+        for (int round = 0; round < 2; round++) {
+            append(0);
+            fetch(0, Map.of());
+            long end = partition(0).logEndOffset();
+
+            assertThat(fetch(1, Map.of(0, end))).containsExactly(Map.entry(0, end));
+            assertThat(fetch(1, Map.of())).isEmpty();
+        }
+    }
+
+    @Test
+    void trafficInAnotherPartitionDoesNotHoldItBackForEver() throws Exception {
+        fetch(0, Map.of(0, 0L, 1, 0L));
+        append(0);
+        fetch(0, Map.of());
+        long end = partition(0).logEndOffset();
+        // The follower never confirms this batch, so every response has records and no fetch times out.
+        append(1);
+        var known = new HashMap<>(fetch(60_000, Map.of(0, end)));
+
+        Await.whileTrue(() -> {
+            known.putAll(fetch(60_000, Map.of()));
+            return !known.containsKey(0);
+        });
+
+        assertThat(known).containsEntry(0, end);
+    }
+}
