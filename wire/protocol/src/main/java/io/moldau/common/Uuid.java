@@ -1,5 +1,6 @@
 package io.moldau.common;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
@@ -52,5 +53,18 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits) implemen
         String form = "[\\w-]{22}";
         return one.equals(other)
                 || (one.matches(form) && other.matches(form) && fromString(one).equals(fromString(other)));
+    }
+
+    // Written out because the generated methods run through method handles, which are slow until C2 has compiled them.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Uuid it
+                && leastSignificantBits == it.leastSignificantBits
+                && mostSignificantBits == it.mostSignificantBits;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(mostSignificantBits) + Long.hashCode(leastSignificantBits);
     }
 }

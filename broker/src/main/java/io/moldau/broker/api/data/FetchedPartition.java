@@ -15,7 +15,22 @@ import org.jspecify.annotations.Nullable;
 final class FetchedPartition implements PartitionWatcher {
 
     /// How a client names a partition: by the topic's id from version 13 on, by its name before.
-    record Key(Uuid topicId, String topic, int partition) {}
+    record Key(Uuid topicId, String topic, int partition) {
+
+        // Written out for the reason given in Uuid.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key it
+                    && partition == it.partition
+                    && topicId.equals(it.topicId)
+                    && topic.equals(it.topic);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * topicId.hashCode() + topic.hashCode()) + partition;
+        }
+    }
 
     private static final VarHandle LISTED;
     private static final VarHandle DEFERRED;

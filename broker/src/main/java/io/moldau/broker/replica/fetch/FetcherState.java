@@ -122,6 +122,17 @@ record FetcherState(
         return phase == Phase.BACKING_OFF && nowNanos - retryNanos >= 0 ? in(Phase.FETCHING) : this;
     }
 
+    /// As [#equals], which is slow until C2 has compiled it.
+    boolean isSameAs(@Nullable FetcherState other) {
+        return other != null
+                && fetchOffset == other.fetchOffset
+                && leaderEpoch == other.leaderEpoch
+                && lastFetchedEpoch == other.lastFetchedEpoch
+                && phase == other.phase
+                && failures == other.failures
+                && retryNanos == other.retryNanos;
+    }
+
     private FetcherState in(Phase next) {
         return new FetcherState(leaderEpoch, fetchOffset, lastFetchedEpoch, next, failures, retryNanos);
     }

@@ -31,9 +31,7 @@ import io.moldau.wire.message.FetchResponseData.FetchableTopicResponse;
 import io.moldau.wire.message.FetchResponseData.PartitionData;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.HeapRecords;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -87,7 +85,19 @@ final class ReplicaFetcher {
             Executor background,
             FaultHandler faults) {}
 
-    private record Key(Uuid topicId, int partition) {}
+    private record Key(Uuid topicId, int partition) {
+
+        // Written out for the reason given in Uuid.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key it && partition == it.partition && topicId.equals(it.topicId);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * topicId.hashCode() + partition;
+        }
+    }
 
     /// One partition. Owned by the mailbox.
     private static final class Followed {
@@ -137,7 +147,7 @@ final class ReplicaFetcher {
         /// Whether it fetches from elsewhere than the leader was told, or its log begins elsewhere.
         boolean isNews() {
             FetcherState now = fetching();
-            return now != null && (!now.equals(told) || partition.logStartOffset() != toldStart);
+            return now != null && (!now.isSameAs(told) || partition.logStartOffset() != toldStart);
         }
     }
 
@@ -172,7 +182,9 @@ final class ReplicaFetcher {
     /// In the session, and to be taken out of it.
     private final Set<Key> toForget = new LinkedHashSet<>();
 
-    private final Deque<Sent> inFlight = new ArrayDeque<>();
+    /// The fetches that have been sent to [#endpoint] and have no response yet.
+    private int inFlight;
+
     private @Nullable Endpoint address;
     private @Nullable LeaderEndpoint endpoint;
     private int sessionId;
@@ -185,6 +197,9 @@ final class ReplicaFetcher {
     private int forcing;
     /// Until then nothing is fetched meanwhile.
     private long forcingNanos;
+    /// The request after which [#hasOthersToFetch] found none.
+    private long noOthersSince = -1;
+
     private int connectFailures;
     private long connectNanos;
     private @Nullable TimerTask wakeUp;
@@ -320,8 +335,7 @@ final class ReplicaFetcher {
         endBackOffs(now);
         endThrottling(now);
         compareNext(where);
-        boolean mayWaitBehind = sessionId != 0 && inFlight.size() < MOST_IN_FLIGHT && hasNews();
-        if (inFlight.isEmpty() ? fetchesAny() : mayWaitBehind) {
+        if (inFlight == 0 ? fetchesAny() : sessionId != 0 && inFlight < MOST_IN_FLIGHT && hasNews()) {
             send(where);
         }
     }
@@ -369,11 +383,16 @@ final class ReplicaFetcher {
     /// Whether partitions are followed whose records count as soon as they are replicated. Where there
     /// are none, the next fetch goes when the logs have been forced: it asks for all of them together.
     private boolean hasOthersToFetch() {
+        // Asked after each partition of a response, so a search that found none holds until the next request.
+        if (noOthersSince == requests) {
+            return false;
+        }
         for (Followed it : followed.values()) {
             if (it.fetching() != null && it.partition.settings().durability() == Durability.REPLICATED) {
                 return true;
             }
         }
+        noOthersSince = requests;
         return false;
     }
 
@@ -514,7 +533,7 @@ final class ReplicaFetcher {
             sessionEpoch = sessionEpoch == Integer.MAX_VALUE ? 1 : sessionEpoch + 1;
         }
         var sent = new Sent(number, to, full);
-        inFlight.addLast(sent);
+        inFlight++;
         endThrottling(services.time().nanoseconds());
         to.fetch(request, settings.timeoutMs())
                 .whenComplete((answer, failure) -> mailbox.submit(() -> onAnswer(sent, answer, failure)));
@@ -552,7 +571,7 @@ final class ReplicaFetcher {
             if (sent.endpoint() != endpoint || closed) {
                 return;
             }
-            inFlight.remove(sent);
+            inFlight--;
             if (answer == null) {
                 noAnswer(failure);
                 return;
@@ -593,7 +612,7 @@ final class ReplicaFetcher {
                 Followed it = followed.get(new Key(topic.topicId(), data.partitionIndex()));
                 FetcherState asked = it == null ? null : it.fetching();
                 // An answer to a question that was asked anew meanwhile is worth nothing.
-                if (it != null && asked != null && it.toldBy <= sent.number() && asked.equals(it.told)) {
+                if (it != null && asked != null && it.toldBy <= sent.number() && asked.isSameAs(it.told)) {
                     take(it, asked, data);
                 }
             }
@@ -781,7 +800,7 @@ final class ReplicaFetcher {
     private void disconnect() {
         LeaderEndpoint old = endpoint;
         endpoint = null;
-        inFlight.clear();
+        inFlight = 0;
         answered = false;
         endSession();
         closeComparisons();
