@@ -3,6 +3,7 @@ package io.moldau.common;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 /// A partition by its topic's name.
+
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
 
     /// The directory name of this partition's log: `topic-partition`.

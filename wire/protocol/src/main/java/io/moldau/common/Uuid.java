@@ -1,9 +1,9 @@
 package io.moldau.common;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A 128-bit identifier as Kafka writes it: two longs on the wire, unpadded URL-safe base64 in text (KIP-516).
 public record Uuid(long mostSignificantBits, long leastSignificantBits) implements Comparable<Uuid> {

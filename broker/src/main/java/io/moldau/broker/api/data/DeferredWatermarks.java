@@ -1,11 +1,11 @@
 package io.moldau.broker.api.data;
 
-import java.util.concurrent.TimeUnit;
 import io.moldau.broker.replica.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The partitions of a follower's session whose high watermark the follower may not know yet.

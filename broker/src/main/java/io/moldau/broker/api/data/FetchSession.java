@@ -1,11 +1,11 @@
 package io.moldau.broker.api.data;
 
-import java.util.function.Consumer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions one client fetches over and over (KIP-227), and which of them are worth a look.

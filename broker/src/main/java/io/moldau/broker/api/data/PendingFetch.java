@@ -314,7 +314,8 @@ final class PendingFetch implements Runnable {
             authorize(bound.topicPartition().topic(), mayReplicate);
             return bound;
         }
-        String topic = session.usesTopicIds() ? services.partitions().topicName(entry.key.topicId()) : entry.key.topic();
+        String topic =
+                session.usesTopicIds() ? services.partitions().topicName(entry.key.topicId()) : entry.key.topic();
         authorize(topic, mayReplicate);
         Partition partition = services.partitions().online(new TopicPartition(topic, entry.key.partition()));
         if (session.usesTopicIds() && !partition.topicId().equals(entry.key.topicId())) {
