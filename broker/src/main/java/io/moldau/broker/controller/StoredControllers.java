@@ -42,6 +42,7 @@ public final class StoredControllers implements Consumer<List<ControllerAddress>
     private final Function<Path, MoldauVersion> stamps;
     private final Executor background;
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile Report lastReport = new Report(List.of(), List.of());
     private volatile List<ControllerAddress> reported = List.of();
 
     /// What every directory has.
@@ -51,6 +52,9 @@ public final class StoredControllers implements Consumer<List<ControllerAddress>
     private final Map<Path, List<ControllerAddress>> written = new HashMap<>();
     private final Set<Path> failing = new HashSet<>();
     private boolean closed;
+
+    /// Every response to a metadata fetch repeats it.
+    private record Report(List<ControllerAddress> named, List<ControllerAddress> others) {}
 
     /// @param stamps the level whose formats a directory may hold
     public StoredControllers(
@@ -106,7 +110,12 @@ public final class StoredControllers implements Consumer<List<ControllerAddress>
     /// A controller that knows a leader has named these. A write that is due or has failed is tried with each report.
     @Override
     public void accept(List<ControllerAddress> controllers) {
-        List<ControllerAddress> others = normalized(controllers.stream().filter(address -> address.id() != nodeId));
+        Report last = lastReport;
+        if (!last.named().equals(controllers)) {
+            last = new Report(List.copyOf(controllers), normalized(controllers.stream().filter(address -> address.id() != nodeId)));
+            lastReport = last;
+        }
+        List<ControllerAddress> others = last.others();
         reported = others;
         if (others.equals(settled) || !scheduled.compareAndSet(false, true)) {
             return;

@@ -1,5 +1,7 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.TopicPartition;
+import java.util.Set;
 import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.Errors;
@@ -12,6 +14,9 @@ final class IsrUpdates {
 
     private final Partition partition;
     private final LeaderState.Eligibility eligibility;
+
+    /// The set that the partition has left, and joins again with its next change. Owned by the mailbox.
+    private @Nullable Set<TopicPartition> rejoins;
 
     IsrUpdates(Partition partition) {
         this.partition = partition;
@@ -85,6 +90,27 @@ final class IsrUpdates {
                 proposeExpansion(state);
             }
         });
+    }
+
+    /// [#checkFollowers], after which the partition is in the set only while it needs further checks.
+    void checkFollowers(Set<TopicPartition> unsettled) {
+        checkFollowers();
+        partition.mailbox.submit(() -> {
+            if (partition.role() instanceof Role.Leader leader && !leader.state().isSettled()) {
+                unsettled.add(partition.topicPartition());
+            } else {
+                unsettled.remove(partition.topicPartition());
+                rejoins = unsettled;
+            }
+        });
+    }
+
+    /// Inside the mailbox, after any change of the leader's state.
+    void stateChanged() {
+        if (rejoins != null && partition.role() instanceof Role.Leader) {
+            rejoins.add(partition.topicPartition());
+            rejoins = null;
+        }
     }
 
     void isrAccepted(int leaderEpoch, int partitionEpoch, List<Integer> isr) {

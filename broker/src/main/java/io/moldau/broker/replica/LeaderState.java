@@ -161,6 +161,16 @@ public final class LeaderState {
         return isr.size() >= neededInSync();
     }
 
+    /// Whether time alone can change nothing: every follower is in sync and has every record.
+    boolean isSettled() {
+        for (FollowerPosition position : positions) {
+            if (position.logEndOffset() != logEndOffset || !isr.contains(position.brokerId())) {
+                return false;
+            }
+        }
+        return proposed == null && joining.isEmpty();
+    }
+
     public boolean hasFollowers() {
         return positions.length > 0;
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import java.util.Set;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -378,6 +379,7 @@ public final class Partition {
 
     /// Inside the mailbox: the high watermark rises, never falls.
     void raise(long to) {
+        isr.stateChanged();
         if (to > highWatermark) {
             highWatermark = to;
             log.setHighWatermark(to);
@@ -429,6 +431,10 @@ public final class Partition {
     /// that have caught up to join it.
     public void checkFollowers() {
         isr.checkFollowers();
+    }
+
+    void checkFollowers(Set<TopicPartition> unsettled) {
+        isr.checkFollowers(unsettled);
     }
 
     /// The controller took the proposal made in this leader epoch.

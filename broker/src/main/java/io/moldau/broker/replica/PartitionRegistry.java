@@ -41,7 +41,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Of partitions that go offline together, so many are named in the log.
     private static final int MOST_NAMED = 20;
 
-    private final PeerActivity peerActivity = new PeerActivity();
+    private final PeerActivity peerActivity;
     private final int localId;
     private final LogDirs logs;
     private final Map<Path, Uuid> directoryIds;
@@ -53,6 +53,8 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Has all of them that this node leads for other replicas.
     private final Set<TopicPartition> followed = ConcurrentHashMap.newKeySet();
+    /// Those of them that have changed since their last check, or have a follower that lags.
+    private final Set<TopicPartition> unsettled = ConcurrentHashMap.newKeySet();
 
     /// [#PartitionRegistry(int, LogDirs, Supplier, Time, TailCache, FaultHandler, Replication)] for
     /// partitions with one
@@ -107,6 +109,7 @@ public final class PartitionRegistry implements AutoCloseable {
         this.logs = logs;
         this.directoryIds = Map.copyOf(directoryIds);
         this.image = image;
+        this.peerActivity = new PeerActivity(time::nanoseconds);
         this.produceLatency = new ProduceLatency(time);
         this.services = new Partition.Services(
                 localId,
@@ -232,9 +235,29 @@ public final class PartitionRegistry implements AutoCloseable {
     public void checkFollowers() {
         for (TopicPartition partition : followed) {
             if (hosted.get(partition) instanceof HostedPartition.Online(Partition it)) {
-                it.checkFollowers();
+                it.checkFollowers(unsettled);
             }
         }
+    }
+
+    /// [#checkFollowers] where the passing of time can matter. Costs nothing for partitions at rest.
+    ///
+    /// @return how many were checked
+    public int checkUnsettledFollowers() {
+        int checked = 0;
+        for (TopicPartition partition : unsettled) {
+            if (hosted.get(partition) instanceof HostedPartition.Online(Partition it)) {
+                it.checkFollowers(unsettled);
+                checked++;
+            } else {
+                unsettled.remove(partition);
+                // The metadata may have brought it back meanwhile.
+                if (hosted.get(partition) instanceof HostedPartition.Online) {
+                    unsettled.add(partition);
+                }
+            }
+        }
+        return checked;
     }
 
     // --- changes, by the metadata publisher ---
@@ -245,6 +268,7 @@ public final class PartitionRegistry implements AutoCloseable {
             partition.becomeLeader(registration, settings);
             if (registration.replicas().size() > 1) {
                 followed.add(id.topicPartition());
+                unsettled.add(id.topicPartition());
             }
         }
     }

@@ -3,27 +3,44 @@ package io.moldau.broker.replica;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
-/// Which brokers have sent this one a replica fetch or its response. Any thread. It holds one flag for each
-/// watched broker, and reads no clock, because it is on the replication path.
+/// When each watched broker last sent this one a replica fetch or its response. Any thread.
 public final class PeerActivity {
+    private static final long NOT_HEARD = Long.MIN_VALUE;
 
-    private final Map<Integer, AtomicBoolean> flags = new ConcurrentHashMap<>();
+    private final Map<Integer, AtomicLong> heardNanos = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+
+    /// Without a clock: every broker that was heard was heard just now.
+    public PeerActivity() {
+        this(() -> 0);
+    }
+
+    public PeerActivity(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
 
     public void heard(int brokerId) {
-        AtomicBoolean flag = flags.get(brokerId);
-        if (flag != null && !flag.get()) {
-            flag.set(true);
+        AtomicLong last = heardNanos.get(brokerId);
+        if (last != null) {
+            last.setRelease(nanos.getAsLong());
         }
     }
 
     /// Whether the broker was heard since the last call. The first call starts watching it.
     public boolean take(int brokerId) {
-        return flags.computeIfAbsent(brokerId, _ -> new AtomicBoolean()).getAndSet(false);
+        return takeAgeNanos(brokerId) >= 0;
+    }
+
+    /// As [#take], but returns how long ago that last was; -1 if it was not heard.
+    public long takeAgeNanos(int brokerId) {
+        long last = heardNanos.computeIfAbsent(brokerId, _ -> new AtomicLong(NOT_HEARD)).getAndSet(NOT_HEARD);
+        return last == NOT_HEARD ? -1 : Math.max(0, nanos.getAsLong() - last);
     }
 
     public void watchOnly(Set<Integer> brokerIds) {
-        flags.keySet().retainAll(brokerIds);
+        heardNanos.keySet().retainAll(brokerIds);
     }
 }

@@ -1,5 +1,9 @@
 package io.moldau.broker.task;
 
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.time.Time;
 import io.moldau.log.dir.RecoveryRunner;
@@ -19,6 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 public final class NodeThreads implements BackgroundTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
+
     private final Closings closings;
     private final Time time;
     private final FaultHandler faults;
@@ -78,20 +84,37 @@ public final class NodeThreads implements BackgroundTasks {
     @Override
     public void every(long intervalMs, String what, Runnable work) {
         if (maintenance == null) {
-            maintenance = scheduler("maintenance");
+            var thread = new ScheduledThreadPoolExecutor(1, thread("maintenance"));
+            thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+            maintenance = thread;
             closings.addExecutor("maintenance", maintenance);
         }
-        var _ = maintenance.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (RuntimeException e) {
-                        faults.handle(what, e);
-                    }
-                },
-                intervalMs,
-                intervalMs,
-                TimeUnit.MILLISECONDS);
+        repeat(maintenance, TimeUnit.MILLISECONDS.toNanos(intervalMs), () -> {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                faults.handle(what, e);
+            }
+        });
+    }
+
+    private void repeat(ScheduledExecutorService thread, long intervalNanos, Runnable work) {
+        Runnable round = () -> {
+            work.run();
+            repeat(thread, intervalNanos, work);
+        };
+        try {
+            var _ = thread.schedule(round, delayNanos(time.nanoseconds(), intervalNanos), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Maintenance ends, since the node is stopping", e);
+        }
+    }
+
+    /// Work is due at multiples of its interval, so that several kinds share one wake-up. It pauses for at least
+    /// half an interval.
+    static long delayNanos(long nowNanos, long intervalNanos) {
+        long delay = intervalNanos - Math.floorMod(nowNanos, intervalNanos);
+        return delay < intervalNanos / 2 ? delay + intervalNanos : delay;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.moldau.broker.component.load;
 
+import io.moldau.metadata.image.TopicsImage;
+import org.jspecify.annotations.Nullable;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.Uuid;
@@ -26,6 +28,13 @@ final class ReplicaLoads {
     private Map<PartitionKey, WriteRate> rates = Map.of();
     private boolean written;
 
+    private @Nullable AtRest atRest;
+    private long repeatedNanos;
+    private boolean repeated;
+
+    /// A report without any write rate, which holds as long as the logs and the topics stay as they are.
+    private record AtRest(TopicsImage topics, List<LogView> logs, List<TopicLoad> replicas, List<TopicLoad> copies) {}
+
     private record Load(PartitionKey key, long bytes, long bytesPerSecond) {}
 
     ReplicaLoads(PartitionRegistry partitions, long intervalNanos) {
@@ -34,12 +43,37 @@ final class ReplicaLoads {
     }
 
     void addTo(LoadReportRequest.Builder report, MetadataImage image, long nowNanos) {
+        List<Partition> online = partitions.onlinePartitions();
+        var logs = new ArrayList<LogView>(online.size());
+        for (Partition partition : online) {
+            logs.add(partition.log().view());
+        }
+        AtRest last = atRest;
+        if (last != null && last.topics() == image.topics() && last.logs().equals(logs)) {
+            repeated = true;
+            repeatedNanos = nowNanos;
+            report.addAllTopics(last.replicas()).addAllCopies(last.copies());
+            return;
+        }
+        if (repeated) {
+            repeated = false;
+            rates.replaceAll((_, rate) -> rate.idleUntil(repeatedNanos, intervalNanos));
+        }
+        boolean writing = measure(report, online, logs, image, nowNanos);
+        atRest = writing ? null : new AtRest(image.topics(), logs, List.copyOf(report.getTopicsList()), List.copyOf(report.getCopiesList()));
+    }
+
+    /// @return whether any replica has a write rate
+    private boolean measure(
+            LoadReportRequest.Builder report, List<Partition> online, List<LogView> logs, MetadataImage image, long nowNanos) {
+        boolean writing = false;
         var next = new HashMap<PartitionKey, WriteRate>();
         var replicas = new ArrayList<Load>();
         var copies = new ArrayList<Load>();
         int localId = partitions.localId();
-        for (Partition partition : partitions.onlinePartitions()) {
-            LogView log = partition.log().view();
+        for (int i = 0; i < online.size(); i++) {
+            Partition partition = online.get(i);
+            LogView log = logs.get(i);
             var key = new PartitionKey(
                     partition.topicId(), partition.topicPartition().partition());
             PartitionRegistration registration = log.sizeInBytes() == 0 ? null : key.in(image);
@@ -54,12 +88,14 @@ final class ReplicaLoads {
                 written |= last == null || last.endOffset() != now.endOffset();
                 next.put(key, now);
                 rate = now.bytesPerSecond();
+                writing |= rate > 0;
             }
             (registration.addingReplicas().contains(localId) ? copies : replicas)
                     .add(new Load(key, log.sizeInBytes(), rate));
         }
         rates = next;
         report.addAllTopics(byTopic(replicas)).addAllCopies(byTopic(copies));
+        return writing;
     }
 
     /// Whether a log has grown since the last call.

@@ -28,6 +28,18 @@ record WriteRate(long atNanos, long sizeBytes, long startOffset, long endOffset,
                 smoothed(recent, current, intervals));
     }
 
+    /// The log is known not to have changed until then.
+    WriteRate idleUntil(long nowNanos, long intervalNanos) {
+        double intervals = (double) (nowNanos - atNanos) / intervalNanos;
+        return new WriteRate(
+                nowNanos,
+                sizeBytes,
+                startOffset,
+                endOffset,
+                smoothed(average, 0, intervals / AVERAGE_INTERVALS),
+                smoothed(recent, 0, intervals));
+    }
+
     private static double smoothed(double before, double current, double timeConstants) {
         return before < 0 ? current : current + (before - current) * Math.exp(-timeConstants);
     }

@@ -268,7 +268,7 @@ public final class ReplicaComponent implements Component {
 
     /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.
     private void checkFollowers() {
-        partitions.checkFollowers();
+        partitions.checkUnsettledFollowers();
         kept.check();
         LogRenewal renewing = renewal;
         if (renewing != null) {

@@ -32,16 +32,27 @@ final class PeerSilence {
         return silentMs;
     }
 
+    /// When the next tick is needed. Nothing can happen before a probe is due.
+    long nextTickMs() {
+        return silentMs < PROBE_AFTER_MS ? PROBE_AFTER_MS - silentMs : TICK_MS;
+    }
+
     /// Returns whether to send a probe now; its end must be passed to [#probed].
-    boolean tick(long elapsedMs, boolean heard) {
-        if (heard) {
+    ///
+    /// @param plannedMs how long after the last one this tick was due
+    /// @param heardAgoMs negative if the peer was not heard since the last tick
+    boolean tick(long elapsedMs, long plannedMs, long heardAgoMs) {
+        // A late tick means that this process was paused or starved, which says nothing about the peer.
+        long counted = elapsedMs > plannedMs + TICK_MS ? 0 : elapsedMs;
+        if (heardAgoMs >= 0) {
             replicating = true;
             silentMs = 0;
             unusedMs = 0;
-        } else if (replicating) {
-            // A late tick means that this process was paused or starved, which says nothing about the peer.
-            long counted = elapsedMs > 2 * TICK_MS ? 0 : elapsedMs;
-            silentMs += counted;
+            counted = Math.min(counted, heardAgoMs);
+        }
+        if (replicating) {
+            // A pause can hide in a long sleep, so only the time after a probe can make a peer silent.
+            silentMs = silentMs < PROBE_AFTER_MS ? Math.min(PROBE_AFTER_MS, silentMs + counted) : silentMs + counted;
             unusedMs += counted;
         }
         boolean due = !probing && silentMs >= PROBE_AFTER_MS;

@@ -47,6 +47,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
     private final Map<Integer, PeerSilence> peers = new TreeMap<>();
     private @Nullable TimerTask next;
     private long tickedNanos;
+    private long plannedMs;
     private boolean reporting;
     private boolean reportedAny;
     private long probes;
@@ -110,9 +111,13 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
 
     private void schedule() {
         tickedNanos = node.time().nanoseconds();
+        plannedMs = reportedAny ? PeerSilence.TICK_MS : Long.MAX_VALUE;
+        for (PeerSilence peer : peers.values()) {
+            plannedMs = Math.min(plannedMs, peer.nextTickMs());
+        }
         next = peers.isEmpty()
                 ? null
-                : node.timer().schedule(tickedNanos + TimeUnit.MILLISECONDS.toNanos(PeerSilence.TICK_MS), this::tick);
+                : node.timer().schedule(tickedNanos + TimeUnit.MILLISECONDS.toNanos(plannedMs), this::tick);
     }
 
     private void tick() {
@@ -127,7 +132,7 @@ public final class SilenceComponent implements Component, MetadataPublisher, Aut
         List<Runnable> sends = new ArrayList<>();
         List<ReportSilenceRequest.SilentBroker> silent = new ArrayList<>();
         peers.forEach((id, peer) -> {
-            if (peer.tick(elapsedMs, activity.take(id))) {
+            if (peer.tick(elapsedMs, plannedMs, Math.floorDiv(activity.takeAgeNanos(id), 1_000_000))) {
                 probes++;
                 sends.add(() -> probe(id, peer));
             }

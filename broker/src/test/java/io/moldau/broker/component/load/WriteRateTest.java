@@ -29,4 +29,13 @@ class WriteRateTest {
 
         assertThat(rate.bytesPerSecond()).isEqualTo(1_000);
     }
+
+    @Test
+    void aBurstAfterSkippedReportsIsNotSpreadOverThem() {
+        WriteRate rate = WriteRate.first(log(0, 10, 1_000), 0)
+                .idleUntil(600 * SECOND, 10 * SECOND)
+                .next(log(0, 110, 11_000), 610 * SECOND, 10 * SECOND);
+
+        assertThat(rate.bytesPerSecond()).isBetween(100L, 1_000L);
+    }
 }

@@ -12,7 +12,7 @@ class PeerSilenceTest {
     /// Returns the number of probes.
     private long quietTicks(int count) {
         return IntStream.range(0, count)
-                .filter(_ -> peer.tick(PeerSilence.TICK_MS, false))
+                .filter(_ -> peer.tick(PeerSilence.TICK_MS, PeerSilence.TICK_MS, -1))
                 .count();
     }
 
@@ -24,7 +24,7 @@ class PeerSilenceTest {
 
     @Test
     void aQuietPeerIsProbedOnceAndItsResponseEndsTheSilence() {
-        peer.tick(PeerSilence.TICK_MS, true);
+        peer.tick(PeerSilence.TICK_MS, PeerSilence.TICK_MS, 0);
         assertThat(quietTicks(2)).isZero();
         assertThat(quietTicks(6)).isOne();
         assertThat(peer.silentMs()).isEqualTo(2_000);
@@ -37,15 +37,15 @@ class PeerSilenceTest {
 
     @Test
     void aPauseOfThisProcessIsNoEvidence() {
-        peer.tick(PeerSilence.TICK_MS, true);
-        peer.tick(30_000, false);
+        peer.tick(PeerSilence.TICK_MS, PeerSilence.TICK_MS, 0);
+        peer.tick(30_000, PeerSilence.TICK_MS, -1);
 
         assertThat(peer.silentMs()).isZero();
     }
 
     @Test
     void probesEndWhenReplicationHasEnded() {
-        peer.tick(PeerSilence.TICK_MS, true);
+        peer.tick(PeerSilence.TICK_MS, PeerSilence.TICK_MS, 0);
         quietTicks(40);
         peer.probed(true);
 
@@ -59,5 +59,25 @@ class PeerSilenceTest {
         assertThat(SilenceComponent.timeoutMs(-1, 45_000)).isEqualTo(10_000);
         assertThat(SilenceComponent.timeoutMs(1, 9_000)).isEqualTo(1_000);
         assertThat(SilenceComponent.timeoutMs(0, 9_000)).isZero();
+    }
+
+    @Test
+    void aPeerThatReplicatesIsLookedAtOnlyWhenAProbeCouldBeDue() {
+        assertThat(peer.tick(750, 750, 0)).isFalse();
+        assertThat(peer.nextTickMs()).isEqualTo(750);
+
+        assertThat(peer.tick(750, 750, 200)).isFalse();
+        assertThat(peer.nextTickMs()).isEqualTo(550);
+
+        assertThat(peer.tick(550, 550, -1)).isTrue();
+        assertThat(peer.nextTickMs()).isEqualTo(PeerSilence.TICK_MS);
+    }
+
+    @Test
+    void aPauseWithinALongSleepOnlyStartsAProbe() {
+        peer.tick(750, 750, 0);
+
+        assertThat(peer.tick(1_000, 750, -1)).isTrue();
+        assertThat(peer.silentMs()).isEqualTo(750);
     }
 }

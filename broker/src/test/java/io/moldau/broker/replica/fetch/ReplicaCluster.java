@@ -458,10 +458,12 @@ final class ReplicaCluster implements AutoCloseable {
 
         /// Time passes for the ISR.
         void tick() {
-            Partition here = partitionIfAny();
-            if (here != null) {
-                here.checkFollowers();
-            }
+            var _ = checkFollowers();
+        }
+
+        /// @return how many partitions needed it
+        int checkFollowers() {
+            return up && partitions != null ? partitions.checkUnsettledFollowers() : 0;
         }
 
         void flush() {

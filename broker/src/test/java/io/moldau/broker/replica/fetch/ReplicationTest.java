@@ -106,6 +106,23 @@ class ReplicationTest {
     }
 
     @Test
+    void followersAreCheckedOnlyWhileOneLags() {
+        start(1, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(50);
+        broker(1).produce("a", true, () -> {});
+        cluster.pass(300);
+        broker(1).tick();
+        assertThat(broker(1).checkFollowers()).isZero();
+
+        broker(2).crash(false);
+        broker(1).produce("b", true, () -> {});
+        cluster.pass(100);
+        broker(1).tick();
+        assertThat(broker(1).checkFollowers()).isOne();
+    }
+
+    @Test
     void aLeaderThatHungUpIsKnownUntilItAnswers() {
         start(3, 1, 1, 2);
         cluster.lead(1, List.of(1, 2));

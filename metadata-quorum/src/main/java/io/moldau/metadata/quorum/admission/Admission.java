@@ -1,5 +1,6 @@
 package io.moldau.metadata.quorum.admission;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -47,6 +48,8 @@ public final class Admission implements AutoCloseable {
     private static final String SUBJECT = "controller";
     private static final long WAITING_TICK_MS = 50;
     private static final long TICK_MS = 250;
+    /// While there is a leader and nothing to do. What is due by the clock alone then has no shorter interval.
+    private static final long RESTING_TICK_MS = 5_000;
     /// Controllers that start together wait for each other for a moment; that is no hazard.
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -128,6 +131,10 @@ public final class Admission implements AutoCloseable {
     private final long startNanos;
 
     private volatile @Nullable Member member;
+    /// Whether the next tick is far away. Who clears it starts another series of ticks.
+    private final AtomicBoolean resting = new AtomicBoolean();
+
+    private long tickSeries;
     private boolean opened;
     private @Nullable Hazard raised;
 
@@ -182,7 +189,7 @@ public final class Admission implements AutoCloseable {
         } else if (standing.phase() == Phase.EMPTY && settings.listed().isEmpty()) {
             decide(status(null));
         }
-        thread.later(0, this::tick);
+        startTicks(0);
     }
 
     // ---- What the node reports.
@@ -247,6 +254,7 @@ public final class Admission implements AutoCloseable {
             if (peers.learn(theirs, own)) {
                 surveys.request();
             }
+            endRest();
             response.complete(ByteBuffer.wrap(own.toByteArray()));
             clones.meet(own, theirs, time.nanoseconds());
         });
@@ -276,13 +284,14 @@ public final class Admission implements AutoCloseable {
         member = started;
         thread.later(0, () -> {
             surveys.request();
-            step();
+            step(memberState());
         });
     }
 
     /// The log is about to be opened: stores what must not be forgotten once it has an entry or a vote.
     public synchronized void opening() throws IOException {
         opened = true;
+        endRest();
         if (standing.phase() == Phase.FOUNDER) {
             files.markFounder();
         } else if (isWaiting()) {
@@ -303,6 +312,12 @@ public final class Admission implements AutoCloseable {
     /// A leader of a dynamic quorum counts this controller as a voter, but its log is gone.
     public synchronized void lostLog() {
         standing.enter(Phase.RECOVERING);
+        endRest();
+    }
+
+    /// An election has begun, or the leader has changed or is unknown. Never blocks.
+    public void leadershipInDoubt() {
+        endRest();
     }
 
     /// A leader's message is about to be accepted.
@@ -417,13 +432,53 @@ public final class Admission implements AutoCloseable {
 
     // ---- Its own thread.
 
-    private void tick() throws IOException {
-        thread.later(isWaiting() ? WAITING_TICK_MS : TICK_MS, this::tick);
-        step();
+    /// Under the monitor, since a tick sets the flag before it has decided.
+    synchronized boolean isResting() {
+        return resting.get();
     }
 
-    private void step() throws IOException {
-        MemberState state = memberState();
+    private void endRest() {
+        if (resting.compareAndSet(true, false)) {
+            startTicks(WAITING_TICK_MS);
+        }
+    }
+
+    private void startTicks(long delayMs) {
+        thread.later(0, () -> {
+            long series = ++tickSeries;
+            thread.later(delayMs, () -> tick(series));
+        });
+    }
+
+    private void tick(long series) throws IOException {
+        if (series != tickSeries) {
+            return;
+        }
+        // Before the state is read, so that a change which this tick misses ends the rest.
+        resting.set(true);
+        boolean settled = false;
+        try {
+            MemberState state = memberState();
+            step(state);
+            settled = state != null && isSettled(state);
+        } finally {
+            if (!settled) {
+                resting.set(false);
+            }
+            thread.later(settled ? RESTING_TICK_MS : isWaiting() ? WAITING_TICK_MS : TICK_MS, () -> tick(series));
+        }
+    }
+
+    private boolean isSettled(MemberState state) {
+        return standing.phase() == Phase.ADMITTED
+                && state.hasLeader()
+                && state.hasMetadata()
+                && surveys.isIdle()
+                && clones.isIdle()
+                && !succession.isRecoveryUnfinished();
+    }
+
+    private void step(@Nullable MemberState state) throws IOException {
         if (state != null) {
             advance(state);
             List<PeerAddress> former =
@@ -477,6 +532,7 @@ public final class Admission implements AutoCloseable {
     private void responded(Survey result, boolean afterStart) throws IOException {
         long now = time.nanoseconds();
         surveys.ended(now);
+        endRest();
         MemberState state = memberState();
         ControllerStatus own = status(state);
         for (ControllerStatus theirs : result.statuses().values()) {
@@ -507,6 +563,7 @@ public final class Admission implements AutoCloseable {
             var _ = peers.ask(addresses, own)
                     .thenAccept(result -> thread.later(0, () -> {
                         clones.responded(result, own, time.nanoseconds());
+                        endRest();
                         searchClones(memberState());
                     }));
         } else if (wasSearching && clones.isCleared() && !settings.isFixed()) {

@@ -59,6 +59,11 @@ final class CloneSearch {
         return searched && !refused;
     }
 
+    /// Whether the search is over and no address is left to ask.
+    boolean isIdle() {
+        return searched && !asking && unasked.isEmpty() && silent.isEmpty();
+    }
+
     boolean isSearching() {
         return !searched;
     }

@@ -99,4 +99,8 @@ final class Succession {
                 .filter(address -> !address.equals(own) && !state.others().contains(address))
                 .toList();
     }
+
+    boolean isRecoveryUnfinished() {
+        return recovery.get().unfinished();
+    }
 }

@@ -39,4 +39,9 @@ final class SurveySchedule {
         asking = false;
         endedNanos = nowNanos;
     }
+
+    /// Whether no round is under way or asked for.
+    boolean isIdle() {
+        return !asking && !requested;
+    }
 }

@@ -152,6 +152,7 @@ final class GuardedServer {
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         checkAddressee(request.getServerRequest());
         guard.check(request);
+        admission.leadershipInDoubt();
         if (!admission.mayVoteFor(position(request.getCandidateLastEntry()))) {
             throw new IOException("this voter is recovering, or knows of committed entries that the candidate lacks");
         }
@@ -186,6 +187,7 @@ final class GuardedServer {
     }
 
     private void checkMayStand() throws IOException {
+        admission.leadershipInDoubt();
         if (!admission.mayStand(position(log.last()))) {
             throw new IOException("this voter is recovering, or lacks committed entries");
         }

@@ -42,6 +42,11 @@ final class QuorumReads {
     /// What other controllers said, while this one is no voter.
     private volatile QuorumState observed = new QuorumState(-1, 0, false, List.of());
 
+    private volatile @Nullable ParsedVoters parsed;
+
+    /// Ratis' configurations are immutable.
+    private record ParsedVoters(RaftConfiguration configuration, List<Voter> voters) {}
+
     QuorumReads(
             RaftMember member, RatisQuorumConfig config, AppliedMetadata applied, PeerAddresses addresses, Time time) {
         this.member = member;
@@ -58,15 +63,26 @@ final class QuorumReads {
         }
         DivisionInfo info = own.getInfo();
         @Nullable RaftPeerId leader = info.getLeaderId();
-        var voters = own.getRaftConf().getCurrentPeers().stream()
-                .map(RatisQuorum::voter)
-                .map(this::whereItIs)
-                .toList();
+        var voters = new ArrayList<Voter>();
+        for (Voter voter : votersOf(own.getRaftConf())) {
+            voters.add(whereItIs(voter));
+        }
         return new QuorumState(
                 leader == null ? -1 : Voter.nodeId(leader.toString()),
                 (int) info.getCurrentTerm(),
                 info.isAlive() && info.isLeader(),
-                voters);
+                List.copyOf(voters));
+    }
+
+    private List<Voter> votersOf(RaftConfiguration configuration) {
+        ParsedVoters last = parsed;
+        if (last == null || !last.configuration().equals(configuration)) {
+            last = new ParsedVoters(
+                    configuration,
+                    configuration.getCurrentPeers().stream().map(RatisQuorum::voter).toList());
+            parsed = last;
+        }
+        return last.voters();
     }
 
     private Voter whereItIs(Voter voter) {
@@ -113,7 +129,10 @@ final class QuorumReads {
 
     /// Whether this controller leads or knows who does.
     boolean hasLeader() {
-        QuorumState state = state();
+        return hasLeader(state());
+    }
+
+    boolean hasLeader(QuorumState state) {
         return state.leading()
                 || (state.leaderId() >= 0 && state.leaderId() != config.self().nodeId());
     }
@@ -139,7 +158,7 @@ final class QuorumReads {
                 log == null ? LogPosition.EMPTY : GuardedServer.position(log.committed()),
                 log == null ? LogPosition.EMPTY : GuardedServer.position(log.lastApplied()),
                 !applied.image().isEmpty(),
-                hasLeader(),
+                hasLeader(state),
                 state.leading(),
                 state.voters().size(),
                 state.voters().stream()

@@ -833,14 +833,19 @@ public final class RatisQuorum implements MetadataQuorum {
     /// On the watching thread.
     private void watch() {
         long now = time.nanoseconds();
-        quorumWatch.observe(reads.hasLeader(), admission.isWaiting() || isSuperseded(), state().voters(), now);
+        QuorumState state = state();
+        boolean hasLeader = reads.hasLeader(state);
+        quorumWatch.observe(hasLeader, admission.isWaiting() || isSuperseded(), state.voters(), now);
+        if (!hasLeader) {
+            admission.leadershipInDoubt();
+        }
         handOverWhatHangs();
         GuardedServer current = member.serving;
         RaftLog log = member.log();
         if (current == null || log == null || !log.isOpened()) {
             return;
         }
-        if (state().leading()) {
+        if (state.leading()) {
             current.guard().agreed();
         }
         try {
@@ -883,6 +888,7 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// On a thread of Ratis, inside its locks.
     private void leaderChanged() {
+        admission.leadershipInDoubt();
         RaftServer.Division own = member.division;
         if (!member.closing
                 && own != null

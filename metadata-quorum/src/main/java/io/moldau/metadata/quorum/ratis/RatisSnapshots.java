@@ -39,7 +39,7 @@ final class RatisSnapshots implements SnapshotSource {
 
     private final RaftNames names;
     private final QuorumDirectory owner;
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final SimpleStateMachineStorage storage = new SnapshotStorage();
     private volatile @Nullable Path directory;
     private volatile @Nullable Path transfers;
     private volatile @Nullable Prepared prepared;
