@@ -47,6 +47,8 @@ final class LogHome {
     // Both: under the lock.
     private boolean changeAnnounced;
     private boolean gapsAnnounced;
+    /// This process has created the directory, and no segment in it yet. Under the lock.
+    private boolean directoryIsNew;
 
     /// @param flush is told of files and names that have to be forced
     /// @param hasDirectory whether the partition has one already
@@ -153,10 +155,15 @@ final class LogHome {
 
     private void makeDirectory() throws IOException {
         var directory = directory();
-        space().withRoom(() -> {
+        directoryIsNew = space().withRoom(() -> {
+            boolean isNew = !topicId.equals(Uuid.ZERO) && !storage.exists(directory);
             storage.createDirectories(directory);
-            PartitionMetadataFile.write(storage, directory, topicId);
-            return directory;
+            if (isNew) {
+                PartitionMetadataFile.create(storage, directory, topicId);
+            } else {
+                PartitionMetadataFile.write(storage, directory, topicId);
+            }
+            return isNew;
         });
         flush.written(directory.resolve(PartitionMetadataFile.FILE_NAME));
         hasDirectory = true;
@@ -264,7 +271,11 @@ final class LogHome {
     /// Makes the files of a segment, even if the disk is full.
     LogSegment createSegment(long baseOffset, long nowMs) throws IOException {
         var directory = directory();
-        var segment = space().withRoom(() -> LogSegment.create(storage, directory, baseOffset, nowMs));
+        boolean first = directoryIsNew;
+        directoryIsNew = false;
+        var segment = space().withRoom(() -> first
+                ? LogSegment.createFirst(storage, directory, baseOffset, nowMs)
+                : LogSegment.create(storage, directory, baseOffset, nowMs));
         flush.namesChanged();
         return segment;
     }
@@ -290,6 +301,7 @@ final class LogHome {
     void movedTo(Path logDir, LogJournal journal) {
         place = new Place(logDir, logDir.resolve(topicPartition.toString()), journal);
         hasDirectory = true;
+        directoryIsNew = false;
         changeAnnounced = true;
         unsaved = true;
     }

@@ -112,7 +112,9 @@ public final class StoredControllers implements Consumer<List<ControllerAddress>
     public void accept(List<ControllerAddress> controllers) {
         Report last = lastReport;
         if (!last.named().equals(controllers)) {
-            last = new Report(List.copyOf(controllers), normalized(controllers.stream().filter(address -> address.id() != nodeId)));
+            last = new Report(
+                    List.copyOf(controllers),
+                    normalized(controllers.stream().filter(address -> address.id() != nodeId)));
             lastReport = last;
         }
         List<ControllerAddress> others = last.others();

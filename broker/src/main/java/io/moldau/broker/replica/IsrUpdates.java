@@ -1,11 +1,11 @@
 package io.moldau.broker.replica;
 
-import io.moldau.common.TopicPartition;
-import java.util.Set;
 import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.broker.replica.Partition.Role;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the followers of a [Partition] that this node leads, and proposes changes of its ISR. Every change
@@ -96,7 +96,8 @@ final class IsrUpdates {
     void checkFollowers(Set<TopicPartition> unsettled) {
         checkFollowers();
         partition.mailbox.submit(() -> {
-            if (partition.role() instanceof Role.Leader leader && !leader.state().isSettled()) {
+            if (partition.role() instanceof Role.Leader leader
+                    && !leader.state().isSettled()) {
                 unsettled.add(partition.topicPartition());
             } else {
                 unsettled.remove(partition.topicPartition());

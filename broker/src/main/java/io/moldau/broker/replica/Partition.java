@@ -1,6 +1,5 @@
 package io.moldau.broker.replica;
 
-import java.util.Set;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -20,6 +19,7 @@ import io.moldau.wire.protocol.BufferRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -36,7 +36,9 @@ public final class PeerActivity {
 
     /// As [#take], but returns how long ago that last was; -1 if it was not heard.
     public long takeAgeNanos(int brokerId) {
-        long last = heardNanos.computeIfAbsent(brokerId, _ -> new AtomicLong(NOT_HEARD)).getAndSet(NOT_HEARD);
+        long last = heardNanos
+                .computeIfAbsent(brokerId, _ -> new AtomicLong(NOT_HEARD))
+                .getAndSet(NOT_HEARD);
         return last == NOT_HEARD ? -1 : Math.max(0, nanos.getAsLong() - last);
     }
 

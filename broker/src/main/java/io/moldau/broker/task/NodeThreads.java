@@ -1,9 +1,5 @@
 package io.moldau.broker.task;
 
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.time.Time;
 import io.moldau.log.dir.RecoveryRunner;
@@ -14,13 +10,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 /// The real threads of a node.
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 public final class NodeThreads implements BackgroundTasks {
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);

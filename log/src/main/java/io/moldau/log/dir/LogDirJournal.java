@@ -48,6 +48,7 @@ final class LogDirJournal {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirJournal.class);
     private static final int MAX_FRAME_BYTES = 1 << 12;
     private static final int ROTATE_BYTES = 4 << 20;
+    private static final int DEFERRED_BYTES = 16 << 10;
     private static final long NOT_CLEAN = -1L;
 
     private static final byte HEADER = 1;
@@ -71,6 +72,8 @@ final class LogDirJournal {
     private long generation;
     private @Nullable LogFile journal;
     private long journalSize;
+    /// States of logs that are not in the file yet, so that a checkpoint of many logs takes few writes.
+    private final ByteArrayOutputStream deferred = new ByteArrayOutputStream();
     private long notes;
     private boolean abandoned;
     // Written by whoever forces; notes up to this one are durable.
@@ -318,11 +321,15 @@ final class LogDirJournal {
         }
     }
 
+    /// Written with the next other note or [#settle()]. Until then a crash only leaves the log in doubt.
     synchronized void saved(TopicPartition partition, LogSummary summary) throws IOException {
         if (summary.view() != null) {
             var log = logs.computeIfAbsent(partition, p -> new RememberedLog(summary.topicId()));
             log.saved(summary);
-            append(frame(STATE, out -> writeState(out, partition, log)));
+            if (deferred.size() >= DEFERRED_BYTES) {
+                writeDeferred();
+            }
+            deferred.write(frame(STATE, out -> writeState(out, partition, log)));
         }
     }
 
@@ -345,12 +352,28 @@ final class LogDirJournal {
     }
 
     private void append(byte[] frame) throws IOException {
+        writeDeferred();
+        write(frame);
+    }
+
+    synchronized boolean hasDeferred() {
+        return deferred.size() > 0;
+    }
+
+    private void writeDeferred() throws IOException {
+        if (deferred.size() > 0) {
+            write(deferred.toByteArray());
+            deferred.reset();
+        }
+    }
+
+    private void write(byte[] frames) throws IOException {
         var open = journal;
         if (open == null) {
             throw new IOException("The journal of '" + logDir + "' is closed");
         }
-        open.write(ByteBuffer.wrap(frame), journalSize);
-        journalSize += frame.length;
+        open.write(ByteBuffer.wrap(frames), journalSize);
+        journalSize += frames.length;
         notes++;
     }
 
@@ -374,6 +397,7 @@ final class LogDirJournal {
     void settle() throws IOException {
         boolean isLong;
         synchronized (this) {
+            writeDeferred();
             isLong = journalSize >= ROTATE_BYTES;
         }
         if (isLong) {

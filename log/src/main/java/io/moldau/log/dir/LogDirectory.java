@@ -431,7 +431,7 @@ final class LogDirectory implements LogJournal {
             });
         }
         try {
-            if (changed[0]) {
+            if (changed[0] || openJournal().hasDeferred()) {
                 openJournal().settle();
             }
         } catch (IOException e) {

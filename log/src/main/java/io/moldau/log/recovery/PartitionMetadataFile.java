@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,14 @@ public final class PartitionMetadataFile {
     /// Whoever calls this forces the file and its name.
     public static void write(LogStorage storage, Path directory, Uuid topicId) throws IOException {
         storage.replace(directory.resolve(FILE_NAME), content(topicId), false);
+    }
+
+    /// As [#write] without a temporary file, for a directory that was just created. After a crash in between, the
+    /// file is empty and [#check] rewrites it from the id in the log directory's journal.
+    public static void create(LogStorage storage, Path directory, Uuid topicId) throws IOException {
+        try (var file = storage.open(directory.resolve(FILE_NAME), LogStorage.Access.CREATE)) {
+            file.write(ByteBuffer.wrap(content(topicId)), 0);
+        }
     }
 
     private static byte[] content(Uuid topicId) {

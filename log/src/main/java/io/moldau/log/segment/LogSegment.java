@@ -67,6 +67,14 @@ public final class LogSegment {
         return create(storage, directory, baseOffset, "", nowMs);
     }
 
+    /// As [#create] in a directory that has never had a segment, so that nothing has to be removed.
+    public static LogSegment createFirst(LogStorage storage, Path directory, long baseOffset, long nowMs)
+            throws IOException {
+        var path = SegmentFiles.path(directory, baseOffset, SegmentFiles.LOG);
+        var file = storage.openLongLived(path, LogStorage.Access.CREATE);
+        return new LogSegment(storage, directory, baseOffset, "", file, 0, true, nowMs);
+    }
+
     /// Makes a new, empty segment whose files are no part of the log yet.
     public static LogSegment createCleaned(LogStorage storage, Path directory, long baseOffset, long nowMs)
             throws IOException {

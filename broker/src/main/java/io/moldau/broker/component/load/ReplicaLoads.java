@@ -1,7 +1,5 @@
 package io.moldau.broker.component.load;
 
-import io.moldau.metadata.image.TopicsImage;
-import org.jspecify.annotations.Nullable;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.common.Uuid;
@@ -9,6 +7,7 @@ import io.moldau.log.LogView;
 import io.moldau.metadata.balance.LoadReports;
 import io.moldau.metadata.balance.PartitionKey;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicsImage;
 import io.moldau.metadata.message.LoadReportRequest;
 import io.moldau.metadata.message.TopicLoad;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Measures the size and write rate of this broker's replicas. One thread at a time.
 final class ReplicaLoads {
@@ -60,12 +60,19 @@ final class ReplicaLoads {
             rates.replaceAll((_, rate) -> rate.idleUntil(repeatedNanos, intervalNanos));
         }
         boolean writing = measure(report, online, logs, image, nowNanos);
-        atRest = writing ? null : new AtRest(image.topics(), logs, List.copyOf(report.getTopicsList()), List.copyOf(report.getCopiesList()));
+        atRest = writing
+                ? null
+                : new AtRest(
+                        image.topics(), logs, List.copyOf(report.getTopicsList()), List.copyOf(report.getCopiesList()));
     }
 
     /// @return whether any replica has a write rate
     private boolean measure(
-            LoadReportRequest.Builder report, List<Partition> online, List<LogView> logs, MetadataImage image, long nowNanos) {
+            LoadReportRequest.Builder report,
+            List<Partition> online,
+            List<LogView> logs,
+            MetadataImage image,
+            long nowNanos) {
         boolean writing = false;
         var next = new HashMap<PartitionKey, WriteRate>();
         var replicas = new ArrayList<Load>();

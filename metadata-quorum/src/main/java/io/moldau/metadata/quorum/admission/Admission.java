@@ -1,6 +1,5 @@
 package io.moldau.metadata.quorum.admission;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

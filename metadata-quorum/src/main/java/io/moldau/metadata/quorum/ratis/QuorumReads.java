@@ -79,7 +79,9 @@ final class QuorumReads {
         if (last == null || !last.configuration().equals(configuration)) {
             last = new ParsedVoters(
                     configuration,
-                    configuration.getCurrentPeers().stream().map(RatisQuorum::voter).toList());
+                    configuration.getCurrentPeers().stream()
+                            .map(RatisQuorum::voter)
+                            .toList());
             parsed = last;
         }
         return last.voters();

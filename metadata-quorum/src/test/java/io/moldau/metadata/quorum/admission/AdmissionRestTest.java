@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
-import io.moldau.testing.MockTime;
 import io.moldau.metadata.quorum.transport.RaftTransport;
 import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,8 @@ class AdmissionRestTest {
     private Admission.MemberState state() {
         reads.incrementAndGet();
         var end = new LogPosition(1, 5);
-        return new Admission.MemberState("1", new Uuid(1, 1), 1, end, end, end, true, hasLeader.get(), false, 3, List.of());
+        return new Admission.MemberState(
+                "1", new Uuid(1, 1), 1, end, end, end, true, hasLeader.get(), false, 3, List.of());
     }
 
     @Test

@@ -27,7 +27,9 @@ class SnapshotStorageTest {
             assertThat(storage.getLatestSnapshot()).isNull();
 
             storage.loadLatestSnapshot();
-            assertThat(storage.getLatestSnapshot()).extracting(it -> it.getIndex()).isEqualTo(7L);
+            assertThat(storage.getLatestSnapshot())
+                    .extracting(it -> it.getIndex())
+                    .isEqualTo(7L);
         }
     }
 }
