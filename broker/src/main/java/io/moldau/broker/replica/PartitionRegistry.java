@@ -245,7 +245,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// @return how many were checked
     public int checkUnsettledFollowers() {
         int checked = 0;
-        for (TopicPartition partition : unsettled) {
+        for (TopicPartition partition : List.copyOf(unsettled)) {
             if (hosted.get(partition) instanceof HostedPartition.Online(Partition it)) {
                 it.checkFollowers(unsettled);
                 checked++;

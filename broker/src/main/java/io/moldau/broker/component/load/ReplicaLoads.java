@@ -42,6 +42,7 @@ final class ReplicaLoads {
         this.intervalNanos = intervalNanos;
     }
 
+    @SuppressWarnings("ReferenceEquality") // An image shares its topics with the last one unless they have changed.
     void addTo(LoadReportRequest.Builder report, MetadataImage image, long nowNanos) {
         List<Partition> online = partitions.onlinePartitions();
         var logs = new ArrayList<LogView>(online.size());
