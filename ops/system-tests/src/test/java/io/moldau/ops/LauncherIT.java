@@ -46,6 +46,16 @@ class LauncherIT {
             var command = ProcessHandle.of(node.pid()).orElseThrow().info().command();
             assertThat(command).hasValueSatisfying(path -> assertThat(path).endsWith("/bin/java"));
             assertThat(ProcessHandle.of(node.pid()).orElseThrow().children()).isEmpty();
+            if (Runtime.version().feature() == 25) {
+                String[] options = ProcessHandle.of(node.pid())
+                        .orElseThrow()
+                        .info()
+                        .arguments()
+                        .orElseThrow();
+                assertThat(options)
+                        .as("without these the AOT cache delays compilation")
+                        .contains("-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1");
+            }
 
             assertThat(node.stop()).isEqualTo(STOPPED_BY_SIGTERM);
 

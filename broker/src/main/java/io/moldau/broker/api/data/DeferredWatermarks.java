@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// The partitions of a follower's session whose high watermark the follower may not know yet.
 ///
@@ -35,8 +34,8 @@ final class DeferredWatermarks {
         }
     }
 
-    /// Passes on those that have waited long enough, if it is time for a sweep.
-    void sweep(long nowNanos, Consumer<FetchedPartition> due) {
+    /// Queues those that have waited long enough, if it is time for a sweep.
+    void sweep(long nowNanos) {
         if (nowNanos - sweptNanos < SWEEP_NANOS) {
             return;
         }
@@ -47,7 +46,7 @@ final class DeferredWatermarks {
             if (entry.sentHighWatermark != entry.sentAtSweep && isUnsent(entry)) {
                 aging.set(kept++, entry);
             } else {
-                release(entry, due);
+                release(entry);
             }
         }
         aging.subList(kept, aging.size()).clear();
@@ -59,23 +58,24 @@ final class DeferredWatermarks {
         }
     }
 
-    /// Passes on all that are unsent.
-    void drain(Consumer<FetchedPartition> due) {
+    /// Queues all that are unsent.
+    void drain() {
         // Taken out first, because another thread may add a released entry again at once.
         for (FetchedPartition entry = added.poll(); entry != null; entry = added.poll()) {
             aging.add(entry);
         }
         for (FetchedPartition entry : aging) {
-            release(entry, due);
+            release(entry);
         }
         aging.clear();
     }
 
     /// The mark is cleared before the comparison, so that a later rise adds the entry again.
-    private static void release(FetchedPartition entry, Consumer<FetchedPartition> due) {
+    private static void release(FetchedPartition entry) {
         entry.clearDeferred();
         if (isUnsent(entry)) {
-            due.accept(entry);
+            entry.watermarkDue = true;
+            entry.session.enqueue(entry);
         }
     }
 

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions one client fetches over and over (KIP-227), and which of them are worth a look.
@@ -39,11 +38,6 @@ final class FetchSession {
 
     /// Null where the client learns of every high watermark at once.
     private final @Nullable DeferredWatermarks watermarks;
-
-    private final Consumer<FetchedPartition> sendWatermark = entry -> {
-        entry.watermarkDue = true;
-        enqueue(entry);
-    };
 
     /// The fetch that waits for changes; written under the monitor.
     private volatile @Nullable PendingFetch pending;
@@ -264,9 +258,9 @@ final class FetchSession {
     /// @param all whether the fetch responds in any case
     void collectWatermarks(boolean all, long nowNanos) {
         if (watermarks != null && all) {
-            watermarks.drain(sendWatermark);
+            watermarks.drain();
         } else if (watermarks != null) {
-            watermarks.sweep(nowNanos, sendWatermark);
+            watermarks.sweep(nowNanos);
         }
     }
 
