@@ -63,7 +63,7 @@ public final class GroupKeys {
                     "offsets.topic.segment.bytes", ConfigType.intAtLeast(1))
             .defaultTo(104_857_600)
             .importance(HIGH)
-            .describedAs("Segment size of the offsets topic.");
+            .describedAs("Segment size of the offsets topic; a value below 1 MiB counts as 1 MiB.");
 
     public static final ConfigKey<Integer> GROUP_INITIAL_REBALANCE_DELAY_MS = ConfigKey.of(
                     "group.initial.rebalance.delay.ms", ConfigType.anyInt())

@@ -64,7 +64,7 @@ public final class ShareCoordinatorKeys {
                     "share.coordinator.state.topic.segment.bytes", ConfigType.intAtLeast(1))
             .defaultTo(104_857_600)
             .importance(HIGH)
-            .describedAs("Segment size of the share state topic.");
+            .describedAs("Segment size of the share state topic; a value below 1 MiB counts as 1 MiB.");
 
     public static final ConfigKey<Integer> WRITE_TIMEOUT_MS = ConfigKey.of(
                     "share.coordinator.write.timeout.ms", ConfigType.intAtLeast(1))

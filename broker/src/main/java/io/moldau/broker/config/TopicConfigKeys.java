@@ -149,8 +149,10 @@ public final class TopicConfigKeys {
             .standInFor("log.retention.ms", "log.retention.minutes", "log.retention.hours")
             .describedAs("How long a segment is kept; -1 keeps it forever.");
 
+    public static final int MIN_SEGMENT_BYTES = 1_048_576;
+
     public static final ConfigKey<Integer> SEGMENT_BYTES = ConfigKey.of(
-                    "segment.bytes", ConfigType.intAtLeast(1_048_576))
+                    "segment.bytes", ConfigType.intAtLeast(MIN_SEGMENT_BYTES))
             .defaultTo(1_073_741_824)
             .standInFor("log.segment.bytes")
             .describedAs("Maximum size of one log segment.");

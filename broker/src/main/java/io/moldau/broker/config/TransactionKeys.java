@@ -63,7 +63,7 @@ public final class TransactionKeys {
                     "transaction.state.log.segment.bytes", ConfigType.intAtLeast(1))
             .defaultTo(104_857_600)
             .importance(HIGH)
-            .describedAs("Segment size of the transaction state topic.");
+            .describedAs("Segment size of the transaction state topic; a value below 1 MiB counts as 1 MiB.");
 
     public static final ConfigKey<Integer> ABORT_TIMED_OUT_INTERVAL_MS = ConfigKey.of(
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms", ConfigType.intAtLeast(1))

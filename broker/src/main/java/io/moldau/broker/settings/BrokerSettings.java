@@ -369,7 +369,7 @@ public class BrokerSettings {
                         config.get(GroupKeys.OFFSETS_TOPIC_NUM_PARTITIONS),
                         config.get(GroupKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                         config.isSet(GroupKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
-                        OffsetsTopic.configs(config.get(GroupKeys.OFFSETS_TOPIC_SEGMENT_BYTES))),
+                        OffsetsTopic.configs(segmentBytes(GroupKeys.OFFSETS_TOPIC_SEGMENT_BYTES))),
                 TransactionsTopic.NAME,
                 new InternalTopic(
                         config.get(TransactionKeys.TRANSACTION_STATE_LOG_NUM_PARTITIONS),
@@ -377,7 +377,7 @@ public class BrokerSettings {
                         config.isSet(TransactionKeys.TRANSACTION_STATE_LOG_REPLICATION_FACTOR),
                         TransactionsTopic.configs(
                                 config.get(TransactionKeys.TRANSACTION_STATE_LOG_MIN_ISR),
-                                config.get(TransactionKeys.TRANSACTION_STATE_LOG_SEGMENT_BYTES))),
+                                segmentBytes(TransactionKeys.TRANSACTION_STATE_LOG_SEGMENT_BYTES))),
                 ShareStateTopic.NAME,
                 new InternalTopic(
                         config.get(ShareCoordinatorKeys.STATE_TOPIC_NUM_PARTITIONS),
@@ -385,7 +385,12 @@ public class BrokerSettings {
                         config.isSet(ShareCoordinatorKeys.STATE_TOPIC_REPLICATION_FACTOR),
                         ShareStateTopic.configs(
                                 config.get(ShareCoordinatorKeys.STATE_TOPIC_MIN_ISR),
-                                config.get(ShareCoordinatorKeys.STATE_TOPIC_SEGMENT_BYTES))));
+                                segmentBytes(ShareCoordinatorKeys.STATE_TOPIC_SEGMENT_BYTES))));
+    }
+
+    /// The keys of internal topics accept less than `segment.bytes` does, and such a topic could never be created.
+    private int segmentBytes(ConfigKey<Integer> key) {
+        return Math.max(config.get(key), TopicConfigKeys.MIN_SEGMENT_BYTES);
     }
 
     /// Bytes of the newest records kept in memory.
