@@ -1,12 +1,16 @@
 package io.moldau.ops.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.common.Errors;
 import io.moldau.common.time.SystemTime;
 import io.moldau.ops.bench.load.Asker;
 import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.chaos.cluster.ClusterPlan;
+import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.client.RawClient;
 import io.moldau.ops.cost.SystemCalls.Kind;
 import io.moldau.ops.metrics.Scrape;
@@ -22,12 +26,16 @@ import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,9 +44,15 @@ import org.junit.jupiter.api.io.TempDir;
 class RequestCostIT {
 
     private static final String TOPIC = "cost";
-    private static final int WARM_UP = 3_000;
-    private static final int REQUESTS = 10_000;
-    private static final int STRETCH = 200;
+    private static final boolean LONG = Boolean.getBoolean("moldau.long");
+    private static final int WARM_UP = LONG ? 3_000 : 200;
+    private static final int REQUESTS = LONG ? 10_000 : 2_000;
+    private static final int STRETCH = LONG ? 200 : 50;
+
+    /// A produce of 16 KiB with acks=all to three replicas.
+    private static final Limit LEADER = new Limit(13.5, 10_000);
+
+    private static final Limit FOLLOWER = new Limit(4.9, 4_000);
 
     /// What a request may take, with room for what the node does beside.
     private record Limit(double systemCalls, int allocatedBytes) {}
@@ -47,6 +61,20 @@ class RequestCostIT {
     private record Cost(Map<Kind, Double> calls, double allocatedBytes) {
         double systemCalls() {
             return calls.values().stream().mapToDouble(it -> it).sum();
+        }
+
+        void check(String what, Limit limit) {
+            System.out.printf(
+                    "COST of a %s: %.2f system calls %s, %.0f bytes of heap%n",
+                    what, systemCalls(), calls, allocatedBytes);
+            assertThat(systemCalls())
+                    .as("system calls of a %s: %s", what, calls)
+                    .isPositive()
+                    .isLessThanOrEqualTo(limit.systemCalls());
+            assertThat(allocatedBytes)
+                    .as("bytes of heap for a %s", what)
+                    .isPositive()
+                    .isLessThanOrEqualTo(limit.allocatedBytes());
         }
     }
 
@@ -71,62 +99,110 @@ class RequestCostIT {
             var meter = new Meter(calls, "http://127.0.0.1:" + admin);
             new Asker(new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node)))
                     .ready(new Clock(new SystemTime(), () -> false), TOPIC, 1, 1, Map.of());
-            meter.check("produce of 100 bytes", new Limit(4.3, 6_000), number -> produce(client, 100));
-            meter.check("produce of 16 KiB", new Limit(4.3, 6_000), number -> produce(client, 16 * 1024));
-            meter.check("fetch of 16 KiB", new Limit(5.9, 6_000), number -> fetch(client, number, 16 * 1024));
-            meter.check("fetch of 200 KiB", new Limit(8.9, 6_000), number -> fetch(client, number, 200 * 1024));
+            meter.check("produce of 100 bytes", new Limit(4.3, 4_000), number -> produce(client, 100));
+            meter.check("produce of 16 KiB", new Limit(4.3, 4_000), number -> produce(client, 16 * 1024));
+            meter.check("fetch of 16 KiB", new Limit(5.9, 4_000), number -> fetch(client, number, 16 * 1024));
+            meter.check("fetch of 200 KiB", new Limit(8.9, 4_000), number -> fetch(client, number, 200 * 1024));
         }
     }
 
+    @Test
+    void aReplicatedProduceTakesNoMoreThanItHasTo() throws Exception {
+        assumeTrue(Preloaded.isPossible(), "no gcc");
+        var calls = List.of(
+                new SystemCalls(Files.createDirectory(folder.resolve("leader"))),
+                new SystemCalls(Files.createDirectory(folder.resolve("follower"))));
+        var plan = ClusterPlan.of(Subject.MOLDAU, folder)
+                .combined(1)
+                .brokers(2, 3)
+                .with("log.retention.ms", "-1")
+                .with("min.insync.replicas", "3")
+                .environment(id -> id <= calls.size() ? calls.get(id - 1).environment() : Map.of());
+        try (var cluster = ClusterProcesses.start(plan);
+                var client = new RawClient(cluster.node(1).plan().clientPort())) {
+            var topic = new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3)));
+            cluster.view().admin().createTopics(List.of(topic)).all().get();
+            cluster.await("the first record", Duration.ofMinutes(1), () -> tryProduce(client, 100) == Errors.NONE);
+            var meters = List.of(
+                    new Meter(calls.get(0), cluster.node(1).plan().adminUrl()),
+                    new Meter(calls.get(1), cluster.node(2).plan().adminUrl()));
+            List<Cost> costs = measure(meters, number -> produce(client, 16 * 1024));
+            assertAll(
+                    () -> costs.get(0).check("replicated produce on the leader", LEADER),
+                    () -> costs.get(1).check("replicated produce on a follower", FOLLOWER));
+        }
+    }
+
+    /// The counters of one node.
     private record Meter(SystemCalls calls, String admin) {
 
         void check(String what, Limit limit, Work work) throws IOException, InterruptedException {
-            for (int i = 0; i < WARM_UP; i++) {
-                work.run(i);
-            }
-            double allocated = allocated();
-            // A node that has to wait for a processor takes its reads for slow ones, and does more of its upkeep for
-            // each request. What a change adds to every request shows in the cheapest stretch as well.
-            List<Map<Kind, Double>> stretches = new ArrayList<>();
-            for (int first = 0; first < REQUESTS; first += STRETCH) {
-                stretches.add(callsOfEach(work, first));
-            }
-            double bytes = (allocated() - allocated) / REQUESTS;
-            Cost cost = stretches.stream()
-                    .map(each -> new Cost(each, bytes))
-                    .min(Comparator.comparingDouble(Cost::systemCalls))
-                    .orElseThrow();
-            System.out.printf(
-                    "COST of a %s: %.2f system calls %s, %.0f bytes of heap%n",
-                    what, cost.systemCalls(), cost.calls(), cost.allocatedBytes());
-            assertThat(cost.systemCalls())
-                    .as("system calls of a %s: %s", what, cost.calls())
-                    .isPositive()
-                    .isLessThanOrEqualTo(limit.systemCalls());
-            assertThat(cost.allocatedBytes())
-                    .as("bytes of heap for a %s", what)
-                    .isPositive()
-                    .isLessThanOrEqualTo(limit.allocatedBytes());
+            measure(List.of(this), work).getFirst().check(what, limit);
         }
 
-        private Map<Kind, Double> callsOfEach(Work work, int first) throws IOException {
-            var before = calls.soFar();
-            for (int i = first; i < first + STRETCH; i++) {
-                work.run(i);
-            }
-            var each = new EnumMap<Kind, Double>(Kind.class);
-            calls.soFar().forEach((kind, count) -> {
-                long more = count - before.getOrDefault(kind, 0L);
-                if (more > 0) {
-                    each.put(kind, more / (double) STRETCH);
-                }
-            });
-            return each;
-        }
-
-        private double allocated() throws IOException, InterruptedException {
+        double allocated() throws IOException, InterruptedException {
             return Scrape.of(admin).sum("moldau_allocated_bytes_total");
         }
+
+        /// What [#allocated] would return next if the node did nothing else: a scrape allocates too.
+        double allocatedAtNextScrape() throws IOException, InterruptedException {
+            // The first scrape registers the meters.
+            var _ = allocated();
+            double first = allocated();
+            double second = allocated();
+            return second + (second - first);
+        }
+    }
+
+    /// What the same requests cost each node.
+    private static List<Cost> measure(List<Meter> meters, Work work) throws IOException, InterruptedException {
+        for (int i = 0; i < WARM_UP; i++) {
+            work.run(i);
+        }
+        List<Double> allocated = new ArrayList<>();
+        for (Meter meter : meters) {
+            allocated.add(meter.allocatedAtNextScrape());
+        }
+        List<List<Map<Kind, Long>>> counts = new ArrayList<>(List.of(count(meters)));
+        for (int i = 1; i <= REQUESTS; i++) {
+            work.run(i - 1);
+            if (i % STRETCH == 0) {
+                counts.add(count(meters));
+            }
+        }
+        List<Cost> costs = new ArrayList<>();
+        for (int i = 0; i < meters.size(); i++) {
+            int node = i;
+            double bytes = (meters.get(node).allocated() - allocated.get(node)) / REQUESTS;
+            // A node that has to wait for a processor takes its reads for slow ones, and does more of its upkeep for
+            // each request. What a change adds to every request shows in the cheapest stretch as well.
+            costs.add(IntStream.range(1, counts.size())
+                    .mapToObj(end -> callsOfEach(
+                            counts.get(end - 1).get(node), counts.get(end).get(node)))
+                    .map(each -> new Cost(each, bytes))
+                    .min(Comparator.comparingDouble(Cost::systemCalls))
+                    .orElseThrow());
+        }
+        return costs;
+    }
+
+    private static List<Map<Kind, Long>> count(List<Meter> meters) throws IOException {
+        List<Map<Kind, Long>> counts = new ArrayList<>();
+        for (Meter meter : meters) {
+            counts.add(meter.calls().soFar());
+        }
+        return counts;
+    }
+
+    private static Map<Kind, Double> callsOfEach(Map<Kind, Long> before, Map<Kind, Long> after) {
+        var each = new EnumMap<Kind, Double>(Kind.class);
+        after.forEach((kind, count) -> {
+            long more = count - before.getOrDefault(kind, 0L);
+            if (more > 0) {
+                each.put(kind, more / (double) STRETCH);
+            }
+        });
+        return each;
     }
 
     private static int port(NodeProcess node) {
@@ -134,6 +210,10 @@ class RequestCostIT {
     }
 
     private static void produce(RawClient client, int bytes) throws IOException {
+        assertThat(tryProduce(client, bytes)).isEqualTo(Errors.NONE);
+    }
+
+    private static Errors tryProduce(RawClient client, int bytes) throws IOException {
         var batch = new BatchBuilder()
                 .append(1_700_000_000_000L, null, new byte[bytes])
                 .build();
@@ -148,8 +228,8 @@ class RequestCostIT {
                         .setTimeoutMs(10_000)
                         .setTopicData(List.of(topic)),
                 ProduceResponseData.class);
-        assertThat(answer.responses().getFirst().partitionResponses().getFirst().errorCode())
-                .isEqualTo(Errors.NONE.code());
+        return Errors.forCode(
+                answer.responses().getFirst().partitionResponses().getFirst().errorCode());
     }
 
     private static void fetch(RawClient client, int offset, int bytes) throws IOException {
