@@ -99,6 +99,11 @@ public final class ClusterPlan {
         return this;
     }
 
+    /// Nodes run with the launcher's own heap and JVM options, whatever the build gives the processes of tests.
+    public ClusterPlan asShipped() {
+        return environment(_ -> Map.of("MOLDAU_HEAP", "", "MOLDAU_JVM_OPTS", ""));
+    }
+
     public ClusterPlan with(String key, String value) {
         common.put(key, value);
         return this;
