@@ -1,5 +1,10 @@
 package io.moldau.ops.bench.load;
 
+import io.moldau.wire.message.ElectLeadersResponseData;
+import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.CreatePartitionsResponseData;
+import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.common.Errors;
 import io.moldau.ops.client.RawClient;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -47,6 +52,8 @@ public final class Asker {
     private static final short METADATA = 8;
     private static final short CREATE_TOPICS = 4;
     private static final short DELETE_TOPICS = 3;
+    private static final short CREATE_PARTITIONS = 1;
+    private static final short ELECT_LEADERS = 1;
     private static final short LIST_OFFSETS = 1;
     private static final short INIT_PRODUCER_ID = 1;
     private static final short DESCRIBE_QUORUM = 0;
@@ -118,6 +125,37 @@ public final class Asker {
                         "topic " + topic.name() + " was rejected: " + error + ", " + topic.errorMessage());
             }
         }
+    }
+
+    /// Raises the number of a topic's partitions to this.
+    public void grow(String name, int partitions) throws IOException {
+        var request = new CreatePartitionsRequestData()
+                .setTimeoutMs(TIMEOUT_MS)
+                .setTopics(List.of(new CreatePartitionsTopic()
+                        .setName(name)
+                        .setCount(partitions)
+                        .setAssignments(null)));
+        var result = call(ApiKey.CREATE_PARTITIONS, CREATE_PARTITIONS, request, CreatePartitionsResponseData.class)
+                .results()
+                .getFirst();
+        if (result.errorCode() != 0) {
+            throw new BenchFailure("topic " + name + " cannot get more partitions: " + Errors.forCode(result.errorCode()));
+        }
+    }
+
+    /// Whether the first replica leads every partition.
+    ///
+    /// @throws BenchFailure if the node does not respond
+    public boolean hasPreferredLeaders() {
+        return everything().topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(it -> it.leaderId() == it.replicaNodes().getFirst());
+    }
+
+    /// Requests it for all partitions; [#hasPreferredLeaders] shows the outcome.
+    public void electPreferredLeaders() throws IOException {
+        var request = new ElectLeadersRequestData().setTopicPartitions(null).setTimeoutMs(TIMEOUT_MS);
+        call(ApiKey.ELECT_LEADERS, ELECT_LEADERS, request, ElectLeadersResponseData.class);
     }
 
     public void delete(List<String> names) throws IOException {
@@ -237,9 +275,6 @@ public final class Asker {
             try {
                 find(name).ifPresent(found::add);
                 return !found.isEmpty() && acceptsRecords(found.getFirst(), clock);
-            } catch (SocketTimeoutException e) {
-                // A broker that creates thousands of replicas may take longer than one request waits.
-                return false;
             } catch (IOException e) {
                 throw new BenchFailure("topic " + name + " cannot be asked for", e);
             }

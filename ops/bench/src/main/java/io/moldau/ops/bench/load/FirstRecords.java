@@ -36,8 +36,13 @@ public final class FirstRecords {
     ///
     /// @throws BenchFailure if one rejects it for good, or for five minutes
     public static void write(Asker asker, Clock clock, List<String> topics, int partitions) throws IOException {
+        write(asker, clock, topics, 0, partitions);
+    }
+
+    /// The same for the partitions from `first` up to, but without, `end`.
+    public static void write(Asker asker, Clock clock, List<String> topics, int first, int end) throws IOException {
         var records = new FirstRecords(asker, clock);
-        List<Integer> all = IntStream.range(0, partitions).boxed().toList();
+        List<Integer> all = IntStream.range(first, end).boxed().toList();
         topics.forEach(topic -> records.pending.put(topic, new HashSet<>(all)));
         long deadline = clock.nanos() + Clock.LONG.toNanos();
         while (!records.attempt()) {

@@ -1,5 +1,6 @@
 package io.moldau.ops.bench.node;
 
+import io.moldau.ops.bench.load.FirstRecords;
 import io.moldau.ops.bench.load.Asker;
 import io.moldau.ops.bench.load.BenchFailure;
 import io.moldau.ops.bench.load.Clock;
@@ -18,6 +19,11 @@ import java.util.stream.Stream;
 public record Cluster(List<BenchNode> nodes, Asker asker, Wire.Dialer dialer, Clock clock) {
 
     private static final Duration LONGEST_DELETION = Duration.ofSeconds(40);
+    private static final Duration BETWEEN_ELECTIONS = Duration.ofSeconds(2);
+
+    /// A broker that creates many more replicas at once on a small machine misses its heartbeats and is fenced.
+    private static final int PARTITIONS_AT_ONCE = 120;
+
     private static final Duration POLL = Duration.ofMillis(100);
 
     public Cluster {
@@ -52,12 +58,25 @@ public record Cluster(List<BenchNode> nodes, Asker asker, Wire.Dialer dialer, Cl
         return prefix + "." + number;
     }
 
-    /// Creates the topic, with a replica on every node, unless it exists. Waits until all replicas are in sync.
+    /// Creates the topic, with a replica on every node, unless it exists. Waits until every partition holds
+    /// a record, has all replicas in sync and is led by its first replica.
     ///
     /// @throws BenchFailure if a node leads none of its partitions although there are enough of them
     public Topic topic(String name, int partitions, Map<String, String> settings) throws IOException {
-        asker.ready(clock, name, partitions, nodes.size(), settings);
         awaitInSync();
+        int existing = asker.find(name).map(Topic::partitions).orElse(0);
+        while (existing < partitions) {
+            int next = Math.min(partitions, existing + PARTITIONS_AT_ONCE);
+            if (existing == 0) {
+                asker.create(List.of(name), next, nodes.size(), settings);
+            } else {
+                asker.grow(name, next);
+            }
+            FirstRecords.write(asker, clock, List.of(name), existing, next);
+            awaitInSync();
+            existing = next;
+        }
+        restoreLeaders();
         Topic topic = asker.find(name).orElseThrow(() -> new BenchFailure("topic " + name + " has lost a leader"));
         int leaders = Set.copyOf(topic.leaders()).size();
         if (leaders < Math.min(partitions, nodes.size())) {
@@ -69,8 +88,25 @@ public record Cluster(List<BenchNode> nodes, Asker asker, Wire.Dialer dialer, Cl
     void awaitInSync() {
         clock.await(nodes.size() + " brokers in sync", Clock.LONG, () -> {
             nodes.forEach(BenchNode::checkAlive);
-            return asker.isWhole(nodes.size());
+            if (asker.isWhole(nodes.size())) {
+                return true;
+            }
+            // The metadata of all partitions is too costly to request every few milliseconds.
+            clock.pause(POLL);
+            return false;
         });
+    }
+
+    /// A broker that was fenced under load has lost its partitions to the others.
+    private void restoreLeaders() throws IOException {
+        long deadline = clock.nanos() + Clock.LONG.toNanos();
+        while (!asker.hasPreferredLeaders()) {
+            if (clock.nanos() - deadline > 0) {
+                throw new BenchFailure("the preferred replicas did not become leaders again");
+            }
+            asker.electPreferredLeaders();
+            clock.pause(BETWEEN_ELECTIONS);
+        }
     }
 
     /// Deletes topics and waits for their directories to go, so that the deletion does not run during the next
