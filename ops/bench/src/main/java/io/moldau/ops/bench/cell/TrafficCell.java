@@ -50,23 +50,20 @@ public record TrafficCell(String name, String description, Nodes nodes, Workload
             Findings first = use(stage, cluster, it -> run(stage, cluster, it, stage.firstMinute(), Usage::cpuSeconds));
             findings.putAll(first.ofFirstMinute());
         }
-        if (keepsTopic()) {
-            return findings.putAll(use(
-                    stage,
-                    cluster,
-                    traffic -> WarmUp.run(
-                            stage,
-                            cluster,
-                            stage.clusterWarmUp(),
-                            time -> traffic.run(Amount.of(time), WarmUp.SPEED))));
-        }
-        return findings.putAll(use(stage, cluster, traffic -> {
-            // One topic takes the whole warm-up, so its steps share the disk space of one round.
-            long[] left = {mostRequests(stage, cluster)};
-            return WarmUp.run(stage, cluster, stage.clusterWarmUp(), time -> {
-                left[0] -= traffic.run(new Amount(left[0], time), 1).sent().requests();
-            });
-        }));
+        return findings.putAll(use(stage, cluster, traffic -> warmUp(stage, cluster, traffic)));
+    }
+
+    private Findings warmUp(Stage stage, Cluster cluster, Traffic traffic) throws IOException, InterruptedException {
+        // One topic takes the whole warm-up, so its steps share the disk space of one round.
+        long[] left = {mostRequests(stage, cluster)};
+        double[] speed = {1};
+        return WarmUp.run(stage, cluster, stage.clusterWarmUp(), time -> {
+            Delivered step = traffic.run(new Amount(left[0], time), speed[0]);
+            left[0] -= step.sent().requests();
+            if (keepsTopic()) {
+                speed[0] = WarmUp.nextSpeed(speed[0], step.percentOfOffered(time));
+            }
+        });
     }
 
     @Override

@@ -13,8 +13,8 @@ final class WarmUp {
 
     static final Measure TIME = Measure.told("warm-up", "s");
 
-    /// A factor for a fixed rate. The compiler counts calls, so a higher rate warms a node sooner.
-    static final double SPEED = 4;
+    private static final double HIGHEST_SPEED = 4;
+    private static final double KEPT_UP_PERCENT = 90;
 
     private static final Duration STEP = Duration.ofSeconds(5);
 
@@ -44,6 +44,12 @@ final class WarmUp {
             left = longest.minusNanos(stage.clock().nanos() - began).truncatedTo(ChronoUnit.SECONDS);
         }
         return new Findings().put(TIME, stage.clock().secondsSince(began));
+    }
+
+    /// The factor for a fixed rate in the next step. The compiler counts calls, so a higher rate warms a node sooner;
+    /// but an overloaded node leaves the compiler no time, and may miss its heartbeats.
+    static double nextSpeed(double speed, double percentOfOffered) {
+        return Math.clamp(percentOfOffered >= KEPT_UP_PERCENT ? speed * 2 : speed / 2, 1, HIGHEST_SPEED);
     }
 
     static boolean isQuiet(Optional<Usage> used, int nodes, double seconds) {

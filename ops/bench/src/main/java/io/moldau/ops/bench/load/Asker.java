@@ -1,12 +1,10 @@
 package io.moldau.ops.bench.load;
 
-import io.moldau.wire.message.ElectLeadersResponseData;
-import io.moldau.wire.message.ElectLeadersRequestData;
-import io.moldau.wire.message.CreatePartitionsResponseData;
-import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
-import io.moldau.wire.message.CreatePartitionsRequestData;
 import io.moldau.common.Errors;
 import io.moldau.ops.client.RawClient;
+import io.moldau.wire.message.CreatePartitionsRequestData;
+import io.moldau.wire.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import io.moldau.wire.message.CreatePartitionsResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopic;
 import io.moldau.wire.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -16,6 +14,8 @@ import io.moldau.wire.message.DeleteTopicsRequestData;
 import io.moldau.wire.message.DeleteTopicsResponseData;
 import io.moldau.wire.message.DescribeQuorumRequestData;
 import io.moldau.wire.message.DescribeQuorumResponseData;
+import io.moldau.wire.message.ElectLeadersRequestData;
+import io.moldau.wire.message.ElectLeadersResponseData;
 import io.moldau.wire.message.InitProducerIdRequestData;
 import io.moldau.wire.message.InitProducerIdResponseData;
 import io.moldau.wire.message.ListOffsetsRequestData;
@@ -35,7 +35,6 @@ import io.moldau.wire.protocol.Message;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +138,8 @@ public final class Asker {
                 .results()
                 .getFirst();
         if (result.errorCode() != 0) {
-            throw new BenchFailure("topic " + name + " cannot get more partitions: " + Errors.forCode(result.errorCode()));
+            throw new BenchFailure(
+                    "topic " + name + " cannot get more partitions: " + Errors.forCode(result.errorCode()));
         }
     }
 

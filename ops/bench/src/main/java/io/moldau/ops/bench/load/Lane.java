@@ -13,7 +13,7 @@ final class Lane implements AutoCloseable {
 
     private static final long LONGEST_MICROS = TimeUnit.MINUTES.toMicros(10);
     private static final int DIGITS = 3;
-    private static final long LAST_ANSWERS_SECONDS = 30;
+    private static final long LAST_ANSWERS_SECONDS = 120;
 
     private final Wire wire;
     private final List<ProduceFrame> frames;

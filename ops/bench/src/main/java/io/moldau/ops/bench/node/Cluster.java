@@ -1,9 +1,9 @@
 package io.moldau.ops.bench.node;
 
-import io.moldau.ops.bench.load.FirstRecords;
 import io.moldau.ops.bench.load.Asker;
 import io.moldau.ops.bench.load.BenchFailure;
 import io.moldau.ops.bench.load.Clock;
+import io.moldau.ops.bench.load.FirstRecords;
 import io.moldau.ops.bench.load.Topic;
 import io.moldau.ops.bench.load.Wire;
 import java.io.File;

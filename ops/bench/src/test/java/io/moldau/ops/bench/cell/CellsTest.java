@@ -84,6 +84,14 @@ class CellsTest {
         assertThat(WarmUp.isQuiet(Optional.empty(), 3, 5)).isFalse();
     }
 
+    @Test
+    void aWarmUpSpeedsUpOnlyWhileTheNodesKeepUp() {
+        assertThat(WarmUp.nextSpeed(1, 100)).isEqualTo(2);
+        assertThat(WarmUp.nextSpeed(4, 100)).isEqualTo(4);
+        assertThat(WarmUp.nextSpeed(4, 60)).isEqualTo(2);
+        assertThat(WarmUp.nextSpeed(1, 60)).isEqualTo(1);
+    }
+
     /// Of requests of 1 MB.
     private static Delivered delivered(long requests, double seconds, double offered) {
         var sent = new Sent(requests, requests, requests * 1_000_000, requests, 20, new Histogram(3));
