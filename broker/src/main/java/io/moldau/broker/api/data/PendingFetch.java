@@ -434,13 +434,13 @@ final class PendingFetch implements Runnable {
             }
             return;
         }
-        coldAhead = coldAhead || services.readAhead().leavesCold(region, session.size());
         try {
             FileReads.prefetch(region);
         } catch (IOException e) {
             region.release();
             throw e;
         }
+        coldAhead |= services.readAhead().continueAfter(region, session.size());
     }
 
     private PartitionRead readForClient(Partition partition, FetchedPartition entry, int maxBytes, boolean atLeastOne) {

@@ -68,10 +68,17 @@ final class ReadAhead {
         return awaited;
     }
 
-    /// Whether what follows the region is on the disk, and would not be loaded ahead for this consumer.
-    boolean leavesCold(LogSlice region, int partitions) {
-        return !mayLoadFor(partitions)
-                && !region.isCachedBefore(region.position() + region.sizeInBytes() + WINDOW_BYTES);
+    /// Starts the loads that a region calls for which a reader thread has just brought into the page cache.
+    ///
+    /// @return whether what follows is on the disk, so that the next read must stay off the event loop too
+    boolean continueAfter(LogSlice region, int partitions) {
+        long end = region.position() + region.sizeInBytes();
+        if (!mayLoadFor(partitions)) {
+            return !region.isCachedBefore(end + WINDOW_BYTES);
+        }
+        var _ = prepare(region, partitions, () -> {});
+        // Within a window the event loop asks no more. How fast the region came says little: disks can be fast.
+        return !region.isCachedBefore(Math.ceilDiv(end, WINDOW_BYTES) * WINDOW_BYTES);
     }
 
     private boolean mayLoadFor(int partitions) {

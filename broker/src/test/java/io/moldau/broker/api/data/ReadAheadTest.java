@@ -103,13 +103,26 @@ class ReadAheadTest {
     @Test
     void nothingIsLoadedAheadForAConsumerOfManyPartitions() throws Exception {
         evict();
-        assertThat(readAhead.leavesCold(first, ReadAhead.MOST_PARTITIONS + 1)).isTrue();
+        assertThat(readAhead.continueAfter(first, ReadAhead.MOST_PARTITIONS + 1))
+                .isTrue();
         var awaited = prepare(0, ReadAhead.MOST_PARTITIONS + 1);
         tasks.remove().run();
         assertThat(awaited).isCompleted();
         assertThat(tasks).isEmpty();
         assertThat(toldCold).isTrue();
-        assertThat(readAhead.leavesCold(first, ReadAhead.MOST_PARTITIONS)).isFalse();
+    }
+
+    @Test
+    void readsStayOffTheEventLoopUntilTheirWindowIsLoaded() throws Exception {
+        evict();
+        assertThat(readAhead.continueAfter(first, ReadAhead.MOST_PARTITIONS)).isTrue();
+        assertThat(tasks).hasSize(1);
+
+        load();
+
+        assertThat(first.isCachedBefore(2L * WINDOW_BYTES)).isTrue();
+        assertThat(readAhead.continueAfter(first, ReadAhead.MOST_PARTITIONS)).isFalse();
+        assertThat(tasks).isEmpty();
     }
 
     @Test
