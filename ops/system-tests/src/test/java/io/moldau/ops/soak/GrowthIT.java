@@ -33,9 +33,10 @@ class GrowthIT {
     /// By which the cost of a record or a unit may rise: noise, and the processor's caches.
     private static final double TOLERANCE = 1.5;
 
-    /// Pools grow in chunks, and code that runs for the first time leaves objects.
-    private static final double HEAP_NOISE_MIB = 1;
+    /// Threads that come and go hold caches. The small size may add less heap than that.
+    private static final double HEAP_NOISE_MIB = 0.5;
 
+    /// The pool of each event loop grows by chunks of 4 MiB.
     private static final double DIRECT_NOISE_MIB = 24;
 
     @TempDir
@@ -146,7 +147,7 @@ class GrowthIT {
                     .isLessThanOrEqualTo(TOLERANCE * small.microsPerKib());
             assertThat(large.memory().heapMib())
                     .as("live heap with %d times the %s", FACTOR, name)
-                    .isLessThanOrEqualTo(linear(base.heapMib(), small.memory().heapMib()) + HEAP_NOISE_MIB);
+                    .isLessThanOrEqualTo(linear(base.heapMib(), small.memory().heapMib() + HEAP_NOISE_MIB));
             assertThat(large.memory().directMib())
                     .as("direct memory with %d times the %s", FACTOR, name)
                     .isLessThanOrEqualTo(linear(base.directMib(), small.memory().directMib()) + DIRECT_NOISE_MIB);
