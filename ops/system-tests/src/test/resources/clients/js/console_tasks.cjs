@@ -466,7 +466,7 @@ const PAGES = [
         equal('', (await look.evaluate(unnamed)).join('; '), `names in ${name}`);
         const over = await look.evaluate(() => document.documentElement.scrollWidth - innerWidth);
         if (over > 0) throw new Error(`${name} is ${over} pixels wider than the window`);
-        await look.screenshot({ path: path.join(pictures, `${name}-${scheme}-${width}.png`), fullPage: true });
+        if (facts.longForm) await look.screenshot({ path: path.join(pictures, `${name}-${scheme}-${width}.png`), fullPage: true });
       }
       await context.close();
     }, 180);

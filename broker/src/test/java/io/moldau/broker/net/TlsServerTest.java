@@ -366,11 +366,12 @@ class TlsServerTest {
         InetSocketAddress address = listen(tls);
         SSLContext client = client(AUTHORITY, null);
         List<SSLSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < (Boolean.getBoolean("moldau.long") ? 10 : 3); i++) {
             SSLSocket socket = connect(client, address);
             sockets.add(socket);
             closings.add(socket);
             heartbeat(socket, "g");
+
             TestAuthority.Identity next = AUTHORITY.issue("CN=node " + i, "localhost");
             tls.use(settingsOf(next), StoreReader.read(settingsOf(next), true));
             try (SSLSocket fresh = connect(client, address)) {

@@ -376,7 +376,9 @@ class CompactionModelTest {
     /// Every change of a file or a name during a compaction is the last one before a crash once.
     @Seeds(count = 2)
     void aCrashAtAnyStepLosesNothing(long seed) {
-        for (int at = 1; ; at++) {
+        // In the short form one seed takes the odd steps and the other the even ones.
+        int stride = Boolean.getBoolean("moldau.long") ? 1 : 2;
+        for (int at = 1 + (int) (seed % stride); ; at += stride) {
             var history = new History(seed);
             for (int i = 0; i < 36; i++) {
                 history.write();

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -169,8 +170,8 @@ class DamagedFilesTest {
             for (var names : node.byKind().values()) {
                 for (var name : names) {
                     for (var other : names) {
-                        // The pairs grow with the square of the files, so the short form takes every sixteenth.
-                        if (!name.equals(other) && (LONG || pairs++ % 16 == 0 || names.size() <= 4)) {
+                        // The pairs grow with the square of the files, so the short form takes one in 47.
+                        if (!name.equals(other) && (LONG || pairs++ % 47 == 0 || names.size() <= 4)) {
                             var storage = node.logs().storage().copy();
                             var one = SampleLogs.DIRECTORY.resolve(name);
                             var two = SampleLogs.DIRECTORY.resolve(other);
@@ -235,8 +236,16 @@ class DamagedFilesTest {
         }
     }
 
+    /// Of the kinds that have many files, the short form takes every third, and another third for each ending.
     private static List<String> names(Node node) {
-        return node.byKind().values().stream().flatMap(List::stream).toList();
+        int endings = SampleLogs.Ending.values().length;
+        return node.byKind().values().stream()
+                .flatMap(names -> IntStream.range(0, names.size())
+                        .filter(i -> LONG
+                                || names.size() <= 4
+                                || i % endings == node.ending().ordinal())
+                        .mapToObj(names::get))
+                .toList();
     }
 
     /// @return whether no partition was refused

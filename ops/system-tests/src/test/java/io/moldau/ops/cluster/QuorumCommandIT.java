@@ -81,6 +81,6 @@ class QuorumCommandIT {
     }
 
     private static Ran run(String line) throws Exception {
-        return Ran.moldau(line.split(" "));
+        return Ran.command(line.split(" "));
     }
 }

@@ -111,9 +111,10 @@ class CommandsIT {
         assertThat(metadata.status()).as(metadata.error()).isZero();
         assertThat(metadata.out()).contains("\"topic\":{\"name\":\"kept\"", "\"register_broker\"");
 
-        assertThat(launch("", "check-config", "-o", "num.partitions=3").status())
+        assertThat(Launch.cheaply(folder, "", "check-config", "-o", "num.partitions=3")
+                        .status())
                 .isZero();
-        assertThat(launch("", "completion").out()).contains("reset-offsets");
+        assertThat(Launch.cheaply(folder, "", "completion").out()).contains("reset-offsets");
         assertThat(launch("", "help", "topics", "create").out()).contains("--replication-factor", "Examples:");
     }
 

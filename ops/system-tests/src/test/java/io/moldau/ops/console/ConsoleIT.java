@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a person does in the console, done by a browser without a window: `clients/js/console_tasks.cjs` has the tasks.
 /// The cluster has three nodes of which one is gone, so a partition is offline and others lack a replica; a group whose
-/// only member hangs; a group of every other kind; and a producer at work. Pictures of all pages are left in
+/// only member hangs; a group of every other kind; and a producer at work. The long form leaves pictures in
 /// `target/console-screenshots`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleIT {

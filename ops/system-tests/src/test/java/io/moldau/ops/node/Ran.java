@@ -1,6 +1,10 @@
 package io.moldau.ops.node;
 
+import io.moldau.ops.cli.Tool;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +25,17 @@ public record Ran(int status, String output) {
         List<String> command = new ArrayList<>(List.of(NodeProcess.launcher().toString()));
         command.addAll(List.of(words));
         return of(new ProcessBuilder(command), "");
+    }
+
+    /// Runs a command that asks a cluster. The short form does so in this process, which saves the start of a JVM.
+    public static Ran command(String... words) throws IOException, InterruptedException {
+        if (Boolean.getBoolean("moldau.long")) {
+            return moldau(words);
+        }
+        var output = new StringWriter();
+        var writer = new PrintWriter(output, true);
+        int status = Tool.run(InputStream.nullInputStream(), writer, writer, words);
+        return new Ran(status, output.toString());
     }
 
     /// Runs a program and gives it the input. One that does not end is killed, and fails the test with what it said.

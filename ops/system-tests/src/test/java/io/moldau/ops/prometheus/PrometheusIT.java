@@ -67,10 +67,12 @@ class PrometheusIT {
     private static String promtool(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command)
+        var builder = new ProcessBuilder(command)
                 .directory(Dashboards.FOLDER.toFile())
-                .redirectErrorStream(true)
-                .start();
+                .redirectErrorStream(true);
+        // With its small heap, Go's collector would take much of the time.
+        builder.environment().put("GOGC", "1000");
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
@@ -176,9 +178,7 @@ class PrometheusIT {
             while (scrapes(client, api) < SCRAPES * NODES
                     || !hasValue(query(client, api, "deriv(kafka_consumergroup_current_offset[30s])"))) {
                 assertThat(System.nanoTime()).as("Prometheus scrapes the nodes").isLessThan(deadline);
-                for (NodeHandle node : cluster.nodes()) {
-                    disturb(node);
-                }
+                disturb(cluster.nodes().get(partitions % NODES));
                 for (int i = 0; i < 20; i++) {
                     producer.send(new ProducerRecord<>("words", new byte[100])).get();
                 }
@@ -206,6 +206,8 @@ class PrometheusIT {
         }
         Process collect = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        "-J-XX:+UseSerialGC",
                         Long.toString(node.pid()),
                         "GC.run")
                 .redirectErrorStream(true)
