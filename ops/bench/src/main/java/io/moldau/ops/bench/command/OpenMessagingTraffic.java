@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -71,7 +71,7 @@ final class OpenMessagingTraffic implements Traffic {
     private OpenMessagingTraffic(Clients clients, Topic topic, Clock clock) {
         this.topic = topic.name();
         this.clock = clock;
-        RandomGenerator.getDefault().nextBytes(value);
+        new SplittableRandom(RECORD_BYTES).nextBytes(value);
         Properties producing = properties(topic);
         producing.put(ProducerConfig.ACKS_CONFIG, "all");
         producing.put(ProducerConfig.LINGER_MS_CONFIG, "1");
