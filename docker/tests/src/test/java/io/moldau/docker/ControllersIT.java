@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Network;
 import org.testcontainers.junit.jupiter.Testcontainers;
@@ -35,12 +38,14 @@ class ControllersIT {
                 var broker = broker().withPeers(clients, peers);
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
             Startables.deepStart(first, broker).join();
-            assertThat(voters(broker)).containsExactly(FIRST);
+            assertThat(voters(admin).keySet()).containsExactly(FIRST);
             create(admin, "before");
 
             Startables.deepStart(second, third).join();
-            Conditions.await("three voters", SOON, () -> voters(broker).equals(Set.of(FIRST, FIRST + 1, FIRST + 2)));
-            System.out.println(status(broker));
+            Conditions.await(
+                    "three voters", SOON, () -> voters(admin).keySet().equals(Set.of(FIRST, FIRST + 1, FIRST + 2)));
+            assertThat(status(broker).lines().filter(line -> line.matches(" *10\\d +(leader|voter)\\b.*")))
+                    .hasSize(3);
 
             first.kill();
             Conditions.await("a topic without the first controller", SOON, () -> {
@@ -53,26 +58,15 @@ class ControllersIT {
             try (var back = controller(FIRST)
                     .withPeers(clients, peers)
                     .with("MOLDAU_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", NodeContainer.peerName(FIRST + 1) + ":9093")) {
-                String lost = directoryOfFirst(broker);
+                Uuid lost = voters(admin).get(FIRST);
                 back.start();
-                Conditions.await(
-                        "the first controller to be a voter again",
-                        SOON,
-                        () -> voters(broker).size() == 3
-                                && !directoryOfFirst(broker).equals(lost));
+                Conditions.await("the first controller to be a voter again", SOON, () -> {
+                    Map<Integer, Uuid> voters = voters(admin);
+                    return voters.size() == 3 && !Objects.equals(voters.get(FIRST), lost);
+                });
             }
             assertThat(admin.listTopics().names().get()).contains("before", "after");
         }
-    }
-
-    private static String directoryOfFirst(NodeContainer broker) throws Exception {
-        return status(broker)
-                .lines()
-                .map(String::strip)
-                .filter(line -> line.startsWith(FIRST + " "))
-                .map(line -> line.split(" +", -1)[2])
-                .findFirst()
-                .orElseThrow();
     }
 
     private static NodeContainer controller(int id) {
@@ -89,7 +83,8 @@ class ControllersIT {
 
     private static NodeContainer broker() {
         var broker = new NodeContainer(1);
-        return broker.with("MOLDAU_PROCESS_ROLES", "broker")
+        return broker.with("MOLDAU_JVM_OPTS", "-XX:TieredStopAtLevel=1")
+                .with("MOLDAU_PROCESS_ROLES", "broker")
                 .with("MOLDAU_LISTENERS", "OUTSIDE://:9092,INSIDE://:19092")
                 .with("MOLDAU_ALLOW_ANONYMOUS_LISTENERS", "OUTSIDE,INSIDE")
                 .with(
@@ -111,12 +106,10 @@ class ControllersIT {
         return broker.succeeds("moldau", "quorum", "status", "-b", NodeContainer.peerName(1) + ":19092");
     }
 
-    private static Set<Integer> voters(NodeContainer broker) throws Exception {
-        return status(broker)
-                .lines()
-                .map(String::strip)
-                .filter(line -> line.matches("\\d+ +(leader|voter)\\b.*"))
-                .map(line -> Integer.parseInt(line.split(" ", 2)[0]))
-                .collect(Collectors.toSet());
+    /// Their directory ids by their node ids. To poll the command instead would start a JVM each time.
+    private static Map<Integer, Uuid> voters(Admin admin) throws Exception {
+        return admin.describeMetadataQuorum().quorumInfo().get(10, TimeUnit.SECONDS).voters().stream()
+                .collect(Collectors.toMap(
+                        ReplicaState::replicaId, ReplicaState::replicaDirectoryId, (first, second) -> first));
     }
 }

@@ -101,6 +101,8 @@ class ImageIT {
         assertThat(NODE.succeeds("moldau", "quorum", "status", "-b", "localhost:19092"))
                 .containsPattern("1 +leader");
         assertThat(NODE.succeeds("jcmd", "1", "VM.version")).contains("25");
+        // A training run that fails does not fail the build of the image.
+        assertThat(NODE.succeeds("cat", "/proc/1/cmdline")).contains("-XX:AOTCache=");
     }
 
     @Test
@@ -188,14 +190,14 @@ class ImageIT {
     /// Native libraries of compression are unpacked and linked at the first use, with what the image has.
     @Test
     void everyCompressionIsThere() throws Exception {
-        for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
-            String topic = "compressed-" + codec;
+        List<String> codecs = List.of("gzip", "snappy", "lz4", "zstd");
+        for (String codec : codecs) {
             NODE.succeeds(
                     "bash",
                     "-c",
-                    "echo packed | moldau produce " + topic + " --compression " + codec + " -b localhost:19092");
-            assertThat(NODE.succeeds("moldau", "consume", topic, "--from-beginning", "-e", "-b", "localhost:19092"))
-                    .contains("packed");
+                    "echo " + codec + " | moldau produce compressed --compression " + codec + " -b localhost:19092");
         }
+        assertThat(NODE.succeeds("moldau", "consume", "compressed", "--from-beginning", "-e", "-b", "localhost:19092"))
+                .contains(codecs);
     }
 }
