@@ -238,12 +238,10 @@ class DamagedFilesTest {
 
     /// Of the kinds that have many files, the short form takes every third, and another third for each ending.
     private static List<String> names(Node node) {
-        int endings = SampleLogs.Ending.values().length;
+        var endings = List.of(SampleLogs.Ending.values());
         return node.byKind().values().stream()
                 .flatMap(names -> IntStream.range(0, names.size())
-                        .filter(i -> LONG
-                                || names.size() <= 4
-                                || i % endings == node.ending().ordinal())
+                        .filter(i -> LONG || names.size() <= 4 || endings.get(i % endings.size()) == node.ending())
                         .mapToObj(names::get))
                 .toList();
     }

@@ -18,15 +18,15 @@ final class SoakTable {
 
     private static final double FLAT_P99_RATIO = 1.5;
 
-    /// @param noise growth that is flat at any level: what comes and goes with a rebalance, or a chunk of a pool
+    /// @param noise growth that is flat at any level: a chunk of a pool, open segments, workers that end when idle
     private record Resource(String name, double noise, ToDoubleFunction<NodeSample> figure) {}
 
     private static final List<Resource> RESOURCES = List.of(
             new Resource("heap_mib", 1, NodeSample::heapMib),
             new Resource("direct_mib", 4, NodeSample::directMib),
             new Resource("resident_mib", 8, NodeSample::residentMib),
-            new Resource("descriptors", 10, NodeSample::descriptors),
-            new Resource("threads", 2, NodeSample::threads));
+            new Resource("descriptors", 20, NodeSample::descriptors),
+            new Resource("threads", 6, NodeSample::threads));
     private static final String PRODUCE = "produce_p99_ms";
     private static final String END_TO_END = "end_to_end_p99_ms";
 
