@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +28,7 @@ class GrowthIT {
     private static final int UNITS = Integer.getInteger("moldau.growth.units", 200);
     private static final int FACTOR = 10;
     private static final int WARM_UP_RECORDS = 15_000;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 5;
     private static final int RECORDS_PER_ROUND = 2_000;
 
     /// By which the cost of a record or a unit may rise: noise, and the processor's caches.
@@ -168,6 +169,8 @@ class GrowthIT {
             run(dimension, units, RECORDS_PER_ROUND);
             rounds.add((cpuMicros() - before) / (RECORDS_PER_ROUND * RawRecords.BYTES / 1024.0));
         }
+        // The JIT and other processes only add to a round. Work that grows with the units is in the cheapest too.
+        double cheapest = Collections.min(rounds);
         List<NodeSample> samples = new ArrayList<>();
         for (NodeHandle node : cluster.nodes()) {
             samples.add(NodeSample.of(node));
@@ -180,13 +183,13 @@ class GrowthIT {
                 "GROWTH %d %s: %.0f us per KiB %s; heap %.1f, direct %.1f, resident %.0f MiB; load %.1f%n",
                 units,
                 name,
-                Trend.median(rounds),
+                cheapest,
                 rounds,
                 memory.heapMib(),
                 memory.directMib(),
                 memory.residentMib(),
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
-        return new Level(Trend.median(rounds), memory);
+        return new Level(cheapest, memory);
     }
 
     private static void run(Dimension dimension, int units, int records) throws IOException {
