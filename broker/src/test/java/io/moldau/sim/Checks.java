@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import java.nio.file.Path;
 import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
@@ -105,6 +106,16 @@ final class Checks {
                 }
             }
             leaders.look(node, it.id(), partition, it.leader());
+        }
+    }
+
+    /// A follower may still confirm what it appended to one partition before the write to another failed.
+    void directoryFailed(SimulatedNode node, SimulatedNode.Broker broker, Path directory) {
+        for (Partition partition : broker.partitions().onlinePartitions()) {
+            if (partition.log().logDir().equals(directory)) {
+                var id = new TopicIdPartition(partition.topicId(), partition.topicPartition());
+                logs.mirror(node.id(), id).failedAt(partition.logEndOffset());
+            }
         }
     }
 

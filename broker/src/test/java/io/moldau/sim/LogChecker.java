@@ -83,6 +83,7 @@ final class LogChecker {
         boolean opened = seen.view == null;
         seen.view = view;
         ReplicaMirror mirror = seen.mirror;
+        mirror.failedAt(0);
         LeaderEpochHistory epochs = partition.log().leaderEpochs();
         int end = (int) view.logEndOffset();
         int kept = Math.min(end, mirror.size());

@@ -45,6 +45,10 @@ record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMet
             cluster.fail(node + " takes " + directory + " offline, though its disk has not failed", null);
         }
         cluster.log().note(node, "directory offline", directory);
+        SimulatedNode.Broker broker = process == null ? null : process.broker();
+        if (broker != null) {
+            cluster.checks().directoryFailed(node, broker, directory);
+        }
         // The other directory goes on.
         node.repairDisk();
     }

@@ -12,6 +12,7 @@ final class ReplicaMirror {
     private boolean lossPossible;
     private long lostUnder = -1;
     private boolean takenAway;
+    private long endAtFailure;
 
     int size() {
         return size;
@@ -59,6 +60,17 @@ final class ReplicaMirror {
     void loseUnforced(long brokerEpoch) {
         lossPossible = true;
         lostUnder = brokerEpoch;
+    }
+
+    /// The log's directory has failed, so what was appended in the same step cannot be read into this mirror.
+    ///
+    /// @param end of the log then; 0 once it can be read again
+    void failedAt(long end) {
+        endAtFailure = end;
+    }
+
+    long endAtFailure() {
+        return endAtFailure;
     }
 
     /// Whether the controller cannot know of the loss yet: it has heard of no later process.
