@@ -74,7 +74,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
         var session = new FetchSession(
                 usesTopicIds(context),
                 follower,
-                follower && !services.readReplicas().isOn(),
+                !follower || services.readReplicas().isOn(),
                 services.time().nanoseconds());
         synchronized (session) {
             update(session, request);

@@ -31,13 +31,11 @@ final class FetchSession {
     private long bytes = SESSION_BYTES;
     private final boolean usesTopicIds;
     private final boolean privileged;
+    private final boolean wokenByWatermark;
     private final long createdNanos;
     private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
     private final AtomicReference<@Nullable FetchedPartition> changed = new AtomicReference<>();
     private final ArrayDeque<FetchedPartition> queue = new ArrayDeque<>();
-
-    /// Null where the client learns of every high watermark at once.
-    private final @Nullable DeferredWatermarks watermarks;
 
     /// The fetch that waits for changes; written under the monitor.
     private volatile @Nullable PendingFetch pending;
@@ -56,12 +54,12 @@ final class FetchSession {
     /// @param usesTopicIds whether its client names topics by id
     /// @param privileged whether its client is a follower
     FetchSession(boolean usesTopicIds, boolean privileged, long nowNanos) {
-        this(usesTopicIds, privileged, false, nowNanos);
+        this(usesTopicIds, privileged, true, nowNanos);
     }
 
-    /// @param defersWatermarks see [DeferredWatermarks]
-    FetchSession(boolean usesTopicIds, boolean privileged, boolean defersWatermarks, long nowNanos) {
-        this.watermarks = defersWatermarks ? new DeferredWatermarks(nowNanos) : null;
+    /// @param wokenByWatermark false for a follower that serves no consumers: its next response is soon enough
+    FetchSession(boolean usesTopicIds, boolean privileged, boolean wokenByWatermark, long nowNanos) {
+        this.wokenByWatermark = wokenByWatermark;
         this.usesTopicIds = usesTopicIds;
         this.privileged = privileged;
         this.createdNanos = nowNanos;
@@ -74,6 +72,10 @@ final class FetchSession {
 
     boolean privileged() {
         return privileged;
+    }
+
+    boolean isWokenByWatermark() {
+        return wokenByWatermark;
     }
 
     long createdNanos() {
@@ -237,30 +239,6 @@ final class FetchSession {
                 enqueue(earliest);
             }
             earliest = next;
-        }
-    }
-
-    boolean defersWatermarks() {
-        return watermarks != null;
-    }
-
-    /// From any thread: the client may not know the entry's high watermark. False if this session does not defer it.
-    boolean deferWatermark(FetchedPartition entry) {
-        if (watermarks == null) {
-            return false;
-        }
-        watermarks.add(entry);
-        return true;
-    }
-
-    /// Queues the partitions whose high watermark is deferred no longer.
-    ///
-    /// @param all whether the fetch responds in any case
-    void collectWatermarks(boolean all, long nowNanos) {
-        if (watermarks != null && all) {
-            watermarks.drain();
-        } else if (watermarks != null) {
-            watermarks.sweep(nowNanos);
         }
     }
 

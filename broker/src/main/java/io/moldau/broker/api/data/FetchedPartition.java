@@ -33,12 +33,10 @@ final class FetchedPartition implements PartitionWatcher {
     }
 
     private static final VarHandle LISTED;
-    private static final VarHandle DEFERRED;
 
     static {
         try {
             LISTED = MethodHandles.lookup().findVarHandle(FetchedPartition.class, "listed", boolean.class);
-            DEFERRED = MethodHandles.lookup().findVarHandle(FetchedPartition.class, "deferred", boolean.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -60,15 +58,6 @@ final class FetchedPartition implements PartitionWatcher {
     long sentHighWatermark = -1L;
 
     long sentLogStartOffset = -1L;
-
-    /// Whether the high watermark is sent even without records, in a session that defers it.
-    boolean watermarkDue;
-
-    /// [#sentHighWatermark] at the last sweep of [DeferredWatermarks].
-    long sentAtSweep;
-
-    /// Among the session's [DeferredWatermarks].
-    private volatile boolean deferred;
 
     /// The replica to read; null while there is none here.
     @Nullable
@@ -98,9 +87,7 @@ final class FetchedPartition implements PartitionWatcher {
 
     @Override
     public void partitionChanged(int bytes) {
-        if (LISTED.compareAndSet(this, false, true)) {
-            session.list(this);
-        }
+        list();
         session.changed(bytes);
     }
 
@@ -113,18 +100,16 @@ final class FetchedPartition implements PartitionWatcher {
 
     @Override
     public void highWatermarkRose() {
-        if (!session.deferWatermark(this)) {
-            partitionChanged(0);
+        list();
+        if (session.isWokenByWatermark()) {
+            session.changed(0);
         }
     }
 
-    /// @return false if it was marked already
-    boolean markDeferred() {
-        return !deferred && DEFERRED.compareAndSet(this, false, true);
-    }
-
-    void clearDeferred() {
-        deferred = false;
+    private void list() {
+        if (LISTED.compareAndSet(this, false, true)) {
+            session.list(this);
+        }
     }
 
     /// Reads this replica from now on, or none.

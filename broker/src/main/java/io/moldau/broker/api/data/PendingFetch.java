@@ -107,19 +107,8 @@ final class PendingFetch implements Runnable {
         boolean isNews() {
             return !(read instanceof PartitionRead.Data data)
                     || data.records().sizeInBytes() > 0
-                    || (data.highWatermark() != entry.sentHighWatermark && !mayDeferWatermark())
+                    || data.highWatermark() != entry.sentHighWatermark
                     || data.logStartOffset() != entry.sentLogStartOffset;
-        }
-
-        private boolean mayDeferWatermark() {
-            return entry.session.defersWatermarks() && entry.sentHighWatermark >= 0 && !entry.watermarkDue;
-        }
-
-        /// It is left out of the response, so its high watermark must not be forgotten.
-        void skip() {
-            if (read instanceof PartitionRead.Data data && data.highWatermark() != entry.sentHighWatermark) {
-                entry.session.deferWatermark(entry);
-            }
         }
 
         void release() {
@@ -210,9 +199,6 @@ final class PendingFetch implements Runnable {
             synchronized (session) {
                 boolean mayWaitForDisk = !onEventLoop;
                 session.collectChanges();
-                // Read once: a response for the timeout has to carry all deferred high watermarks.
-                boolean ending = over;
-                session.collectWatermarks(ending, context.receivedNanos());
                 if (bindAll() && onEventLoop) {
                     if (!context.coldReads().spend()) {
                         services.readers().execute(() -> look(false));
@@ -220,11 +206,11 @@ final class PendingFetch implements Runnable {
                     }
                     mayWaitForDisk = true;
                 }
-                response = collect(mayWaitForDisk, ending);
+                response = collect(mayWaitForDisk);
                 if (response == null && !session.isWatching()) {
                     session.startWatching();
                     bindAll();
-                    response = collect(mayWaitForDisk, ending); // once more, now that nothing goes unseen
+                    response = collect(mayWaitForDisk); // once more, now that nothing goes unseen
                 }
                 if (response == null) {
                     session.setPending(this);
@@ -331,7 +317,7 @@ final class PendingFetch implements Runnable {
     }
 
     /// Reads the queued partitions. Null if the client is better served by waiting.
-    private @Nullable FetchResponseData collect(boolean mayWaitForDisk, boolean ending) {
+    private @Nullable FetchResponseData collect(boolean mayWaitForDisk) {
         List<Found> all = new ArrayList<>();
         long total = 0;
         boolean decisive = false;
@@ -359,7 +345,7 @@ final class PendingFetch implements Runnable {
             }
             decisive |= found.isDecisive(terms.isFollower(), highWatermarkMatters);
         }
-        if (!ending && !session.isClosed() && !decisive && total < terms.minBytes()) {
+        if (!over && !session.isClosed() && !decisive && total < terms.minBytes()) {
             putBack(all);
             missingBytes.set(terms.minBytes() - total);
             return null;
@@ -380,8 +366,6 @@ final class PendingFetch implements Runnable {
             found.release();
             if (terms.full() || found.isNews() || found.isWorthAnotherLook()) {
                 session.enqueue(found.entry());
-            } else {
-                found.skip();
             }
         }
     }
@@ -485,7 +469,6 @@ final class PendingFetch implements Runnable {
         for (Found found : all) {
             FetchedPartition entry = found.entry();
             if (!terms.full() && !found.isNews()) {
-                found.skip();
                 continue;
             }
             if (topic == null
@@ -517,7 +500,6 @@ final class PendingFetch implements Runnable {
 
     private PartitionData data(Found found) {
         FetchedPartition entry = found.entry();
-        entry.watermarkDue = false;
         var data = new PartitionData()
                 .setPartitionIndex(entry.key.partition())
                 .setHighWatermark(-1L)

@@ -9,7 +9,6 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.testing.Await;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchRequestData.FetchPartition;
 import io.moldau.wire.message.FetchRequestData.FetchTopic;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowerWatermarksTest {
 
     private static final int FOLLOWER = 2;
-    private static final long SWEEP = DeferredWatermarks.SWEEP_NANOS;
 
     @TempDir
     Path directory;
@@ -90,12 +88,10 @@ class FollowerWatermarksTest {
         assertThat(partition(index).highWatermark()).isEqualTo(end);
     }
 
-    private FetchedPartition watchedBy(FetchSession session) {
-        FetchedPartition entry = session.put(new FetchedPartition.Key(Uuid.ZERO, "t", 0));
-        entry.bind(partition(0), true);
-        entry.sentHighWatermark = 0;
-        session.dequeue();
-        return entry;
+    private FetchSession session(boolean follower, boolean wokenByWatermark) {
+        var session = new FetchSession(false, follower, wokenByWatermark, 0);
+        session.put(new FetchedPartition.Key(Uuid.ZERO, "t", 0)).bind(partition(0), true);
+        return session;
     }
 
     /// @return the high watermarks in the response, by partition
@@ -126,9 +122,8 @@ class FollowerWatermarksTest {
     }
 
     @Test
-    void aConsumerIsWokenByTheHighWatermarkAndNotByTheAppend() {
-        var session = new FetchSession(false, false, 0);
-        watchedBy(session);
+    void aConsumerReadsAfterTheHighWatermarkAndNotAfterTheAppend() {
+        FetchSession session = session(false, true);
 
         append(0);
         assertThat(session.hasChanges()).isFalse();
@@ -138,22 +133,8 @@ class FollowerWatermarksTest {
     }
 
     @Test
-    void aFollowerIsWokenByTheAppendAndNotByTheHighWatermark() {
-        var session = new FetchSession(false, true, true, 0);
-        watchedBy(session);
-
-        append(0);
-        assertThat(session.hasChanges()).isTrue();
-        session.collectChanges();
-
-        confirm(0);
-        assertThat(session.hasChanges()).isFalse();
-    }
-
-    @Test
-    void aFollowerThatServesConsumersIsWokenByBoth() {
-        var session = new FetchSession(false, true, false, 0);
-        watchedBy(session);
+    void aFollowerReadsAfterBoth() {
+        FetchSession session = session(true, false);
 
         append(0);
         assertThat(session.hasChanges()).isTrue();
@@ -161,27 +142,6 @@ class FollowerWatermarksTest {
 
         confirm(0);
         assertThat(session.hasChanges()).isTrue();
-    }
-
-    @Test
-    void aHighWatermarkIsSentAloneOnlyIfNoRecordsCarryItBetweenTwoSweeps() {
-        var session = new FetchSession(false, true, true, 0);
-        FetchedPartition entry = watchedBy(session);
-        append(0);
-        confirm(0);
-
-        session.collectWatermarks(false, SWEEP);
-        assertThat(session.queue()).isEmpty();
-
-        entry.sentHighWatermark = partition(0).highWatermark();
-        append(0);
-        confirm(0);
-        session.collectWatermarks(false, 2 * SWEEP);
-        session.collectWatermarks(false, 3 * SWEEP - 1);
-        assertThat(session.queue()).isEmpty();
-
-        session.collectWatermarks(false, 3 * SWEEP);
-        assertThat(session.queue()).containsExactly(entry);
     }
 
     @Test
@@ -197,21 +157,15 @@ class FollowerWatermarksTest {
         }
     }
 
+    /// A follower that becomes the leader of too few replicas serves only what it knows to be committed.
     @Test
-    void trafficInAnotherPartitionDoesNotHoldItBackForEver() throws Exception {
+    void theNextResponseCarriesItForWhicheverPartition() {
         fetch(0, Map.of(0, 0L, 1, 0L));
         append(0);
         fetch(0, Map.of());
-        long end = partition(0).logEndOffset();
-        // The follower never confirms this batch, so every response has records and no fetch times out.
         append(1);
-        var known = new HashMap<>(fetch(60_000, Map.of(0, end)));
+        long end = partition(0).logEndOffset();
 
-        Await.whileTrue(() -> {
-            known.putAll(fetch(60_000, Map.of()));
-            return !known.containsKey(0);
-        });
-
-        assertThat(known).containsEntry(0, end);
+        assertThat(fetch(60_000, Map.of(0, end))).containsEntry(0, end);
     }
 }
