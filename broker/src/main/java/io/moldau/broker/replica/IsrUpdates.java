@@ -102,6 +102,10 @@ final class IsrUpdates {
             } else {
                 unsettled.remove(partition.topicPartition());
                 rejoins = unsettled;
+                if (partition.isRetired()) {
+                    // The entry may have been that of a new replica of the same name.
+                    unsettled.add(partition.topicPartition());
+                }
             }
         });
     }
