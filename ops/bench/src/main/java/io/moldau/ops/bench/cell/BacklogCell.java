@@ -93,7 +93,9 @@ record BacklogCell(String name, String description, ProduceLoad load, ProduceLoa
         Read read = drain.run(fetch);
         while (!over.get()) {
             evict(cluster, topic);
-            read = read.plus(drain.run(fetch));
+            Read pass = drain.run(fetch);
+            // The last pass ends without producers, and so is faster.
+            read = over.get() ? read : read.plus(pass);
         }
         return read;
     }
