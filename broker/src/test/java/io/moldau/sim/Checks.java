@@ -1,6 +1,5 @@
 package io.moldau.sim;
 
-import java.nio.file.Path;
 import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
@@ -8,6 +7,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

@@ -158,7 +158,8 @@ final class LeaderChecker {
                 if (member != node.id() && mirror.isLossy()) {
                     mirror.caughtUp();
                 }
-            } else if (mirror.endAtFailure() < highWatermark && !mirror.isLossUnknown(cluster.checks().metadata().brokerEpoch(member))) {
+            } else if (mirror.endAtFailure() < highWatermark
+                    && !mirror.isLossUnknown(cluster.checks().metadata().brokerEpoch(member))) {
                 cluster.fail(
                         "the high watermark " + highWatermark + " of " + id.topicPartition() + " at " + node
                                 + " is above what node " + member + " has, which is in sync: " + mirror.size() + "; "

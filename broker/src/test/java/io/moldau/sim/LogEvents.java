@@ -1,12 +1,12 @@
 package io.moldau.sim;
 
 import io.moldau.common.TopicPartition;
-/// Notes what a broker's logs report.
 import io.moldau.log.LogMetrics;
 import io.moldau.log.clean.CleaningStats;
 import io.moldau.log.scrub.Damage;
 import java.nio.file.Path;
 
+/// Notes what a broker's logs report.
 record LogEvents(SimulatedCluster cluster, SimulatedNode node) implements LogMetrics {
     @Override
     public void cleaned(TopicPartition partition, CleaningStats stats, long nanos) {

@@ -2,8 +2,8 @@ package io.moldau.common;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-/// A partition by its topic's name.
 
+/// A partition by its topic's name.
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
 
     /// The directory name of this partition's log: `topic-partition`.

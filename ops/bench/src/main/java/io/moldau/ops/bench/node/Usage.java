@@ -1,14 +1,14 @@
 package io.moldau.ops.bench.node;
 
 import java.util.Optional;
+import java.util.stream.Stream;
+
 /// What a node's processes have used since they began, and what they hold now.
 ///
 /// @param cpuSeconds of user and system, finished children such as a step that prepares the folder included
 /// @param compilerSeconds of it, the part of the JIT compiler's threads: a short run is else a test of warming up
 /// @param switches of context, by all threads
 /// @param residentBytes at the moment
-import java.util.stream.Stream;
-
 public record Usage(double cpuSeconds, double compilerSeconds, long switches, long residentBytes, int threads) {
 
     /// Processor time without the JIT compiler.
