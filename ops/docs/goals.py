@@ -16,6 +16,9 @@ CPU = "processor time"
 # In percent of the offered rate, as in the command.
 LEAST_SUSTAINED = 98
 
+# Of the JIT compiler in one round, on all nodes: a tenth of a core in 20 s.
+MOST_JIT_SECONDS = 2
+
 READS = "F1 F2 F1c F1/cubic F2/cubic F1c/cubic"
 
 # Cells, measure, and by what factor Moldau must lead and aims to lead. Cells go by their name in the JSON.
@@ -113,6 +116,13 @@ def verdict(result: dict, cell: dict, measure: dict, must: float, aim: float | N
     return "aim met" if aim and measure["ratio"] >= aim else "met"
 
 
+def compiling(result: dict, cell: dict) -> str:
+    """Names the brokers that were not warm. On few cores their compilers cost latency and throughput."""
+    jit = find(cell, "JIT compiler")
+    names = [name for key, name in result["names"].items() if jit and jit[key] and jit[key]["median"] > MOST_JIT_SECONDS]
+    return f"; {' and '.join(names)} still compiling" if names else ""
+
+
 def first_minute(cells: dict, key: str, name: str) -> str:
     for cell in (cells.get(key), cells.get(f"{key}/first-minute")):
         if found := find(cell, FIRST_MINUTE + name):
@@ -137,7 +147,7 @@ def print_main_goals(result: dict) -> None:
                 row(key, name, "-", "-", "-", *goals, "not measured", "-")
                 continue
             figures = median(found["moldau"]), median(found["peer"]), ratio(found)
-            outcome = verdict(result, cells[key], found, must, aim)
+            outcome = verdict(result, cells[key], found, must, aim) + compiling(result, cells[key])
             row(title(cells[key]), label(found), *figures, *goals, outcome, first_minute(cells, key, name))
 
 
@@ -165,7 +175,7 @@ def print_cells(result):
         busy = statistics.median(it["loadAverage"] for it in cell["rounds"])
         heading = f"**{title(cell)}** {cell['description']} ({pairs} pairs, load {busy:.1f})"
         for measure in cell["measures"]:
-            if measure["better"] != "neither":
+            if measure["better"] != "neither" or measure["name"] == "JIT compiler":
                 row(heading, label(measure), spread(measure["moldau"]), spread(measure["peer"]), ratio(measure))
                 heading = ""
 
