@@ -25,7 +25,7 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.COORDINATOR_SERVES_UNLOADED, 2L),
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
-            Map.entry(PlantedBug.LATE_END_TXN, 34L),
+            Map.entry(PlantedBug.LATE_END_TXN, 42L),
             Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 21L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
