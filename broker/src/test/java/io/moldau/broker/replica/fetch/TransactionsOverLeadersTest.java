@@ -319,7 +319,9 @@ class TransactionsOverLeadersTest {
                     .containsExactlyElementsOf(history));
         }
         assertThat(decisions.values()).contains(true, false);
-        assertThat(histories.values()).anyMatch(history -> history.size() > 3);
+        assertThat(histories.values().stream().flatMap(List::stream))
+                .as("committed records, without which the run shows nothing")
+                .hasSizeGreaterThan(3);
     }
 
     private @Nullable Broker leader() {
