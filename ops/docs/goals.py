@@ -120,7 +120,7 @@ def compiling(result: dict, cell: dict) -> str:
     """Names the brokers that were not warm. On few cores their compilers cost latency and throughput."""
     jit = find(cell, "JIT compiler")
     names = [name for key, name in result["names"].items() if jit and jit[key] and jit[key]["median"] > MOST_JIT_SECONDS]
-    return f"; {' and '.join(names)} still compiling" if names else ""
+    return "**not warm**: " + " and ".join(names) if names else ""
 
 
 def first_minute(cells: dict, key: str, name: str) -> str:
@@ -147,7 +147,7 @@ def print_main_goals(result: dict) -> None:
                 row(key, name, "-", "-", "-", *goals, "not measured", "-")
                 continue
             figures = median(found["moldau"]), median(found["peer"]), ratio(found)
-            outcome = verdict(result, cells[key], found, must, aim) + compiling(result, cells[key])
+            outcome = compiling(result, cells[key]) or verdict(result, cells[key], found, must, aim)
             row(title(cells[key]), label(found), *figures, *goals, outcome, first_minute(cells, key, name))
 
 
