@@ -196,6 +196,11 @@ class RatisClusterTest {
                         leader.readyIn,
                         Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, new SplittableRandom(1))))
                 .get(WAIT_SECONDS, TimeUnit.SECONDS);
+        // A voter that missed the founding counts only once it has heard from the others, so none may stop before.
+        awaitEqual();
+        for (int id : members.keySet()) {
+            await("node " + id + " votes", () -> !Files.exists(directory(id).resolve("recovering.mark")));
+        }
     }
 
     private CompletableFuture<?> append(Member leader, String key, String value) {
