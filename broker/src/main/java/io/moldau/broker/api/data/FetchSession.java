@@ -53,10 +53,6 @@ final class FetchSession {
 
     /// @param usesTopicIds whether its client names topics by id
     /// @param privileged whether its client is a follower
-    FetchSession(boolean usesTopicIds, boolean privileged, long nowNanos) {
-        this(usesTopicIds, privileged, true, nowNanos);
-    }
-
     /// @param wokenByWatermark false for a follower that serves no consumers: its next response is soon enough
     FetchSession(boolean usesTopicIds, boolean privileged, boolean wokenByWatermark, long nowNanos) {
         this.wokenByWatermark = wokenByWatermark;

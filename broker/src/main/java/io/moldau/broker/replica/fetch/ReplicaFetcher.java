@@ -18,7 +18,6 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
-import io.moldau.common.time.TimerTask;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.wire.message.FetchRequestData;
@@ -158,6 +157,7 @@ final class ReplicaFetcher {
     private final Services services;
     private final BackOff backOff;
     private final Mailbox mailbox;
+    private final FetcherWakeUp wakeUp;
 
     // All below is owned by the mailbox.
     /// In the order of a full fetch: a partition that received records moves to the end (KIP-74).
@@ -202,8 +202,6 @@ final class ReplicaFetcher {
 
     private int connectFailures;
     private long connectNanos;
-    private @Nullable TimerTask wakeUp;
-    private long wakeUpNanos;
     private boolean closed;
 
     ReplicaFetcher(int leaderId, Services services) {
@@ -211,6 +209,7 @@ final class ReplicaFetcher {
         this.services = services;
         this.backOff = services.settings().backOff();
         this.mailbox = new Mailbox(services.faults());
+        this.wakeUp = new FetcherWakeUp(services.timer(), services.background(), mailbox, this::go);
         this.connectNanos = services.time().nanoseconds();
     }
 
@@ -277,10 +276,7 @@ final class ReplicaFetcher {
             backingOff.clear();
             heldBack.clear();
             uncompared.clear();
-            if (wakeUp != null) {
-                wakeUp.cancel();
-                wakeUp = null;
-            }
+            wakeUp.cancel();
         });
     }
 
@@ -325,11 +321,11 @@ final class ReplicaFetcher {
         }
         long now = services.time().nanoseconds();
         if (now - connectNanos < 0) {
-            wakeAt(connectNanos);
+            wakeUp.noLaterThan(connectNanos);
             return;
         }
         if (forcing > 0 && now - forcingNanos < 0 && !hasOthersToFetch()) {
-            wakeAt(forcingNanos);
+            wakeUp.noLaterThan(forcingNanos);
             return;
         }
         endBackOffs(now);
@@ -413,7 +409,7 @@ final class ReplicaFetcher {
             }
         }
         if (any) {
-            wakeAt(next);
+            wakeUp.noLaterThan(next);
         }
     }
 
@@ -422,7 +418,7 @@ final class ReplicaFetcher {
             return;
         }
         if (now - throttleOpensNanos < 0) {
-            wakeAt(throttleOpensNanos);
+            wakeUp.noLaterThan(throttleOpensNanos);
             return;
         }
         for (Followed it : heldBack) {
@@ -442,24 +438,6 @@ final class ReplicaFetcher {
                     + Math.clamp(
                             it.partition.throttleOpensNanos() - now, SHORTEST_THROTTLE_NANOS, LONGEST_THROTTLE_NANOS);
         }
-    }
-
-    private void wakeAt(long nanos) {
-        if (wakeUp != null) {
-            if (wakeUpNanos - nanos <= 0) {
-                return;
-            }
-            wakeUp.cancel();
-        }
-        wakeUpNanos = nanos;
-        wakeUp = services.timer()
-                .schedule(
-                        nanos,
-                        () -> services.background()
-                                .execute(() -> mailbox.submit(() -> {
-                                    wakeUp = null;
-                                    go();
-                                })));
     }
 
     private boolean fetchesAny() {
@@ -712,7 +690,10 @@ final class ReplicaFetcher {
         public void done(FollowerOutcome outcome) {
             mailbox.submit(() -> {
                 if (isForcing) {
-                    forcing--;
+                    if (--forcing == 0) {
+                        // It would wake two threads for nothing. If it has another reason, go() sets it again.
+                        wakeUp.cancel();
+                    }
                 } else {
                     appending--;
                 }

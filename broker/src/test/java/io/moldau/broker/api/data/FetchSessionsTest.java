@@ -16,7 +16,7 @@ class FetchSessionsTest {
     private final FetchSessions sessions = new FetchSessions(2, new Random(1));
 
     private static FetchSession session(int partitions, boolean privileged, long nowNanos) {
-        var session = new FetchSession(false, privileged, nowNanos);
+        var session = new FetchSession(false, privileged, true, nowNanos);
         for (int i = 0; i < partitions; i++) {
             session.put(new FetchedPartition.Key(Uuid.ZERO, "t", i));
         }

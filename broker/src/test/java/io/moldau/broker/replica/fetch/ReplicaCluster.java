@@ -124,6 +124,9 @@ final class ReplicaCluster implements AutoCloseable {
     /// Most bytes a follower fetches at a time.
     int fetchMaxBytes = 1 << 20;
 
+    /// How often the timer of any fetcher has expired.
+    int fetcherWakeUps;
+
     private final HashedWheelTimer timer;
     private final List<Runnable> tasks = new ArrayList<>();
     private MetadataImage image = MetadataImage.EMPTY;
@@ -373,7 +376,10 @@ final class ReplicaCluster implements AutoCloseable {
                     new FetcherSettings(1, fetchMaxBytes, 10 << 20, 500, 1000, 30_000, 1, LISTENER),
                     time,
                     timer,
-                    background,
+                    task -> {
+                        fetcherWakeUps++;
+                        background.execute(task);
+                    },
                     faults);
             handler = new FetchHandler(
                     partitions,

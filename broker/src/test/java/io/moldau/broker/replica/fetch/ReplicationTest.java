@@ -689,6 +689,21 @@ class ReplicationTest {
         assertThat(acknowledgedAndLeft(Durability.REPLICATED)).isEmpty();
     }
 
+    @Test
+    void anFsyncThatEndsInTimeLeavesNoTimerBehind() {
+        start(14, 2, 1, 2);
+        cluster.durability = Durability.FLUSHED;
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(2000);
+        int before = cluster.fetcherWakeUps;
+        var acknowledged = new ArrayList<String>();
+        broker(1).produce("a", true, () -> acknowledged.add("a"));
+        cluster.settle();
+        assertThat(acknowledged).containsExactly("a");
+        cluster.pass(200);
+        assertThat(cluster.fetcherWakeUps).isEqualTo(before);
+    }
+
     /// Older records are forced when a replica hears that records have to be.
     @Test
     void whatWasThereBeforeIsForcedToo() {
