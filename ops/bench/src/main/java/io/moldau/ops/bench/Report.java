@@ -23,6 +23,10 @@ public record Report(Map<String, ?> conditions, List<String> names, List<Cell> c
 
     private static final List<String> KEYS = List.of("moldau", "peer");
 
+    public boolean isEmpty() {
+        return rounds.isEmpty();
+    }
+
     public boolean isComplete() {
         return rounds.stream().allMatch(round -> round.failure().isEmpty())
                 && cells.stream()

@@ -166,4 +166,19 @@ class BenchCompareIT {
         assertThat(launch.out())
                 .containsPattern("produce-single-records +processor time +cpu-µs/request +[0-9.]+ +- +-");
     }
+
+    @Test
+    void aPathThatCannotBeUsedIsRefusedBeforeAnythingIsMeasured() throws Exception {
+        Path missing = folder.resolve("missing");
+
+        Launch out = Launch.of(folder, "", "bench", "compare", "--cells", "P4", "--out", missing + "/result.json");
+        Launch data = Launch.of(folder, "", "bench", "compare", "--cells", "P4", "--folder", missing.toString());
+
+        assertThat(out.status()).isEqualTo(1);
+        assertThat(out.error())
+                .contains("is in a directory that does not exist")
+                .doesNotContain("cell 1 of 1");
+        assertThat(data.status()).isEqualTo(1);
+        assertThat(data.error()).contains("it is not a directory", "--folder").doesNotContain("Exception");
+    }
 }

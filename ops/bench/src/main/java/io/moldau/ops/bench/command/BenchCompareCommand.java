@@ -16,7 +16,6 @@ import io.moldau.ops.cli.ClusterCommand;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.cli.ToolContext;
 import io.moldau.ops.cli.ToolException;
-import io.moldau.ops.json.Json;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -168,7 +167,8 @@ final class BenchCompareCommand implements Callable<Integer> {
         List<Subject> subjects = subjects();
         var clock = new Clock(context.time(), stopped::get);
         var ports = new PortFinder(ProcessHandle.current().pid());
-        Path top = Files.createTempDirectory((folder == null ? Path.of("") : folder).toAbsolutePath(), "moldau-bench-");
+        ResultFile file = out == null ? null : new ResultFile(out, context::note);
+        Path top = createDataDirectory();
         List<Stage> stages = new ArrayList<>();
         for (Subject subject : subjects) {
             stages.add(new Stage(subject, top.resolve("broker-" + stages.size()), ports, clock, effort));
@@ -180,12 +180,14 @@ final class BenchCompareCommand implements Callable<Integer> {
             var system = ManagementFactory.getOperatingSystemMXBean();
             try {
                 Report report = new Comparison(stages, clock, system::getSystemLoadAverage, context::note)
-                        .run(conditions(subjects), cells, rounds(), this::saveSoFar);
-                if (out != null) {
-                    Files.writeString(out, Json.indented(report.json()) + "\n");
-                    context.note(out + " is written");
+                        .run(conditions(subjects), cells, rounds(), file == null ? _ -> {} : file::saveSoFar);
+                if (stopped.get()) {
+                    context.note("stopped early: only the rounds that had ended are reported");
                 }
                 context.print(json, report.json(), report.table());
+                if (file != null) {
+                    file.saveFinal(report);
+                }
                 return report.isComplete() ? ClusterCommand.DONE : Tool.REFUSED;
             } finally {
                 stages.forEach(Stage::kill);
@@ -197,14 +199,15 @@ final class BenchCompareCommand implements Callable<Integer> {
         }
     }
 
-    private void saveSoFar(Report report) {
-        if (out != null) {
-            try {
-                Files.writeString(out, Json.indented(report.json()) + "\n");
-            } catch (IOException e) {
-                // The measurement goes on; the write at its end reports the failure if it lasts.
-                context.note("cannot write " + out + ": " + e);
-            }
+    private Path createDataDirectory() {
+        Path parent = (folder == null ? Path.of("") : folder).toAbsolutePath();
+        try {
+            return Files.createTempDirectory(parent, "moldau-bench-");
+        } catch (IOException e) {
+            throw new ToolException(
+                    "The nodes cannot keep their data in " + parent + ": "
+                            + (Files.isDirectory(parent) ? e : "it is not a directory") + ".",
+                    "Name a directory that exists and that you can write to with --folder.");
         }
     }
 
