@@ -7,6 +7,7 @@ import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.CorruptLogException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -367,5 +368,27 @@ final class LogContent {
     /// Whether the log is there and has not been cut since. Under the lock.
     boolean isUnchanged(int seenTruncations) {
         return !home.isRetired() && seenTruncations == truncations;
+    }
+
+    /// Whether work that runs without the lock missed a file because the log was deleted, set aside or moved since
+    /// it was at `before`. That is not a disk failure.
+    @SuppressWarnings("ReferenceEquality") // A log can move away and back.
+    boolean isCausedByRename(IOException failure, LogHome.Place before) {
+        // A deletion renames the directory before it publishes the new place, both under the lock.
+        lock();
+        try {
+            if (home.place() == before) {
+                return false;
+            }
+        } finally {
+            unlock();
+        }
+        for (Throwable at = failure; at != null; at = at.getCause()) {
+            // A file whose idle descriptor was closed reports its missing name as corruption.
+            if (at instanceof NoSuchFileException || at instanceof CorruptLogException) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -101,6 +101,11 @@ final class LogHome {
 
     // ---- failures
 
+    /// What to throw at a caller that uses the log after [#retire].
+    ApiException deleted() {
+        return new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Partition " + topicPartition + " has been deleted");
+    }
+
     /// A failing disk takes the directory offline; a log that contradicts itself is refused alone.
     ///
     /// @return what to throw
@@ -140,8 +145,7 @@ final class LogHome {
     void beforeChange() throws IOException {
         checkOnline();
         if (retired) {
-            throw new ApiException(
-                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "Partition " + topicPartition + " has been deleted");
+            throw deleted();
         }
         if (!changeAnnounced) {
             place.journal().beforeFirstChange(log);

@@ -67,11 +67,30 @@ final class LogReader {
                 }
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
-                    throw home.unlessOutOfDescriptors(e);
+                    throw readFailed(e);
                 }
+            }
+            // A deleted log keeps its closed segments, so another attempt would find the same.
+            if (home.isRetired()) {
+                throw home.deleted();
             }
             // The segment went while we were looking: look again at what is there now.
         }
+    }
+
+    /// A read that overlaps the deletion of its log can miss a file, which is not a disk failure.
+    private RuntimeException readFailed(IOException e) {
+        // A deletion renames the directory before it retires the log, both under the lock.
+        content.lock();
+        try {
+            if (home.isRetired()) {
+                LOG.debug("A log was deleted while it was read partition={}", home.topicPartition(), e);
+                return home.deleted();
+            }
+        } finally {
+            content.unlock();
+        }
+        return home.unlessOutOfDescriptors(e);
     }
 
     private @Nullable LogSlice slice(LogState current, long offset, int maxBytes, long bound, boolean atLeastOneBatch)
@@ -145,7 +164,7 @@ final class LogReader {
                 return firstAborted(current, fromOffset, upToOffset, limit);
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
-                    throw home.unlessOutOfDescriptors(e);
+                    throw readFailed(e);
                 }
                 if (fromOffset < content.view().localLogStartOffset()) {
                     // The caller has records whose aborts can no longer be listed.
@@ -208,7 +227,7 @@ final class LogReader {
             end = Math.min(end, slice.nextOffset(end, environment.scratch().get()));
         } catch (IOException e) {
             if (current.segments() == content.state().segments()) {
-                throw home.unlessOutOfDescriptors(e);
+                throw readFailed(e);
             }
             // A segment went while we were looking. To tell of more transactions than needed does no harm.
         }
@@ -254,7 +273,7 @@ final class LogReader {
                 return search.in(lookup);
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
-                    throw home.unlessOutOfDescriptors(e);
+                    throw readFailed(e);
                 }
             }
             // A segment went while we were looking: look again at what is there now.

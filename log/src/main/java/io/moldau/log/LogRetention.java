@@ -48,12 +48,14 @@ final class LogRetention {
     /// Holds the lock for no file but that of a new active segment.
     ///
     /// @return how many segments nobody reads from now on
+    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
     int deleteOldSegments(long nowMs) {
         if (home.isRetired() || !home.hasDirectory() || !content.isKnown()) {
             return 0;
         }
         var config = settings.config();
         var seen = content.state();
+        var place = home.place();
         try {
             if (!seen.open() && !scan.mayHaveOld(home.directory(), seen.view(), config, nowMs)) {
                 return 0;
@@ -65,7 +67,9 @@ final class LogRetention {
             }
             return count == 0 ? 0 : letGo(seen, count, nowMs);
         } catch (IOException e) {
-            if (home.isRetired() || seen.segments() != content.state().segments()) {
+            if (home.isRetired()
+                    || seen.segments() != content.state().segments()
+                    || content.isCausedByRename(e, place)) {
                 // Its files went while they were looked at. The next round sees what is there then.
                 return 0;
             }
@@ -119,10 +123,14 @@ final class LogRetention {
         if (home.isRetired()) {
             return;
         }
+        var place = home.place();
         try {
             home.sync();
         } catch (IOException e) {
-            throw home.unlessFull(e);
+            // After a move the log has other segments, so none of those that were seen is deleted.
+            if (!content.isCausedByRename(e, place)) {
+                throw home.unlessFull(e);
+            }
         }
     }
 

@@ -7,12 +7,16 @@ import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Makes a log durable, and tells the log directory what to remember of it.
 ///
 /// Takes the log's lock itself, except where a method says that the caller has it. Waits for the disk without it, so
 /// that appends go on.
 final class LogSaver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogSaver.class);
 
     private final LogHome home;
     private final LogContent content;
@@ -106,8 +110,12 @@ final class LogSaver {
         } catch (OutOfDescriptorsException e) {
             throw e.asApiException();
         } catch (IOException e) {
-            // The log may have moved to another directory meanwhile.
-            throw home.failedAt(place, e);
+            if (!content.isCausedByRename(e, place)) {
+                // The log may have moved to another directory meanwhile.
+                throw home.failedAt(place, e);
+            }
+            // The flush does not count, so nothing is acknowledged by it.
+            LOG.debug("Skipping the fsync of a deleted or moved log partition={}", home.topicPartition(), e);
         } finally {
             plan.release();
         }

@@ -128,6 +128,7 @@ final class SegmentReplacement {
     ///
     /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
     boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned) {
+        var place = home.place();
         try {
             content.lock();
             try {
@@ -151,8 +152,8 @@ final class SegmentReplacement {
             home.sync();
             return true;
         } catch (IOException e) {
-            if (home.isRetired()) {
-                LOG.debug("A log was deleted while it was compacted partition={}", home.topicPartition());
+            if (home.isRetired() || content.isCausedByRename(e, place)) {
+                LOG.debug("A log was deleted or moved while it was compacted partition={}", home.topicPartition());
                 return false;
             }
             throw home.failed(e);
