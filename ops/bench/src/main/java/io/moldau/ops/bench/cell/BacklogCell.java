@@ -51,7 +51,11 @@ record BacklogCell(String name, String description, ProduceLoad load, ProduceLoa
                 PageCache.evict(node.plan().folder(), backlog.topic(), partition);
             }
         }
-        return WarmUp.run(stage, cluster, stage.clusterWarmUp(), time -> run(stage, cluster, time));
+        var findings = new Findings();
+        if (cluster.isFirst(Stage.FIRST_LOAD) && stage.firstMinute().isPositive()) {
+            findings = run(stage, cluster, stage.firstMinute()).ofFirstMinute();
+        }
+        return findings.putAll(WarmUp.run(stage, cluster, stage.clusterWarmUp(), time -> run(stage, cluster, time)));
     }
 
     @Override
