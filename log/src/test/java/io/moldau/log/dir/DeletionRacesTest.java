@@ -17,6 +17,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
@@ -185,9 +186,7 @@ class DeletionRacesTest {
         private void beforeOperation() {
             if (Thread.currentThread() == worker && untilRename >= 0 && untilRename-- == 0) {
                 Thread thread = Thread.ofPlatform().start(renaming);
-                while (thread.getState() == Thread.State.RUNNABLE) {
-                    Thread.onSpinWait();
-                }
+                Await.whileTrue(() -> thread.getState() == Thread.State.RUNNABLE);
             }
         }
 
