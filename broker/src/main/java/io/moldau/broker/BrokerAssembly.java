@@ -23,6 +23,7 @@ import io.moldau.broker.component.replicas.ReplicaComponent;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
 import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
+import io.moldau.broker.component.store.StoreComponent;
 import io.moldau.broker.component.telemetry.TelemetryComponent;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
@@ -76,6 +77,7 @@ public final class BrokerAssembly {
         this.node = base.context();
         this.directories = directories;
 
+        var stores = new StoreComponent(node);
         ScheduledExecutorService lifecycle = node.tasks().scheduler("lifecycle");
         this.storage =
                 new StorageComponent(node, directories, base.spaces(), listeners, lifecycle, stopping, meters.logs());
@@ -93,6 +95,7 @@ public final class BrokerAssembly {
         var shareDelivery = new ShareDeliveryComponent(node, data.services(), shareState.state());
 
         this.components = List.of(
+                stores,
                 storage,
                 replicas,
                 coordinators,

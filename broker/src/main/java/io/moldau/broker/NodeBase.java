@@ -25,6 +25,7 @@ import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.settings.BrokerSettings;
+import io.moldau.broker.store.RealStores;
 import io.moldau.broker.task.Closings;
 import io.moldau.broker.task.NodeThreads;
 import io.moldau.common.os.DescriptorBudget;
@@ -102,6 +103,7 @@ record NodeBase(
                 time,
                 services.random(),
                 services.storage(),
+                new RealStores(services.storage(), services.random()),
                 services.memory(),
                 new PooledMemory(loops),
                 timer,

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 class Machine implements Time {
 
     /// In 2026.
-    private static final long WALL_ORIGIN_MS = 1_780_000_000_000L;
+    static final long WALL_ORIGIN_MS = 1_780_000_000_000L;
 
     /// The threads that read or write the disk. Heartbeats, timers and the controller are not among them.
     private static final Set<String> DISK_THREADS = Set.of(

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.store.SimulatedStore;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -14,8 +15,10 @@ import io.moldau.metadata.quorum.SimulatedQuorum;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,7 @@ final class SimulatedCluster {
     private final List<SimulatedMember> members = new ArrayList<>();
     private final List<SimulatedTransactor> transactors = new ArrayList<>();
     private final List<SimulatedShareConsumer> shareConsumers = new ArrayList<>();
+    private final Map<String, SimulatedStore> stores = new TreeMap<>();
     private final Nemesis nemesis;
     private final @Nullable Operator operator;
     private final @Nullable LostQuorum lostQuorum;
@@ -95,6 +99,18 @@ final class SimulatedCluster {
 
     SimulatedNetwork network() {
         return network;
+    }
+
+    /// The object store at that URL. A write that timed out may take effect up to two seconds later.
+    SimulatedStore store(String url) {
+        return stores.computeIfAbsent(url, _ -> {
+            SplittableRandom own = scheduler.split();
+            return new SimulatedStore(
+                    url,
+                    own,
+                    () -> Machine.WALL_ORIGIN_MS + TimeUnit.NANOSECONDS.toMillis(scheduler.now()),
+                    effect -> scheduler.after(own.nextLong(2_000_000_000L), null, "late write to a store", effect));
+        });
     }
 
     SimulatedQuorum.Group quorum() {

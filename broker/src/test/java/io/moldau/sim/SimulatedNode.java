@@ -369,6 +369,7 @@ final class SimulatedNode extends Machine {
                     SimulatedNode.this,
                     random.split(),
                     disk,
+                    settings -> cluster.store(settings.url()),
                     new MemoryBudget(SimulatedSettings.MEMORY_BYTES, SimulatedSettings.MEMORY_BYTES),
                     new HeapMemory(),
                     thread("timer").asTimer(),

@@ -19,6 +19,7 @@ import io.moldau.common.time.Timer;
 /// @param controller reaches the active controller
 /// @param metadataSources where the metadata is fetched from
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.store.ObjectStores;
 import io.moldau.metadata.channel.ControllerChannels;
 import io.moldau.metadata.channel.NodeToController;
 import java.util.random.RandomGenerator;
@@ -27,6 +28,7 @@ public record Platform(
         Time time,
         RandomGenerator random,
         LogStorage storage,
+        ObjectStores stores,
         MemoryBudget memory,
         MemorySource buffers,
         Timer timer,

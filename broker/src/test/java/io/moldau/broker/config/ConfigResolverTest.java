@@ -83,7 +83,12 @@ class ConfigResolverTest {
     @Test
     void describingABrokerNamesEveryKeyButTheHiddenOnes() {
         var described = resolver(Map.of("num.partitions", "4")).describeBroker(ConfigurationsImage.EMPTY);
-        assertThat(described).hasSize(350 + MoldauKeys.ALL.size() + BalanceKeys.ALL.size() + AuthorizerKeys.ALL.size());
+        long ofOtherAreas = BrokerConfigKeys.AREAS.stream()
+                .filter(area -> !List.of(MoldauKeys.ALL, AuthorizerKeys.ALL).contains(area.keys()))
+                .flatMap(area -> area.keys().stream())
+                .filter(known -> known.name().startsWith("moldau."))
+                .count();
+        assertThat(described).hasSize(350 + MoldauKeys.ALL.size() + AuthorizerKeys.ALL.size() + (int) ofOtherAreas);
         var partitions = find(described, "num.partitions");
         assertThat(partitions.value()).isEqualTo("4");
         assertThat(partitions.readOnly()).isTrue();

@@ -70,9 +70,9 @@ class ReferenceKeysTest {
                 })
                 .toList();
         List<String> ours = BrokerConfigKeys.AREAS.stream()
-                .filter(area -> !List.of(MoldauKeys.ALL, BalanceKeys.ALL, AuthorizerKeys.ALL)
-                        .contains(area.keys()))
+                .filter(area -> !List.of(MoldauKeys.ALL, AuthorizerKeys.ALL).contains(area.keys()))
                 .flatMap(area -> area.keys().stream())
+                .filter(known -> !known.name().startsWith("moldau."))
                 .map(known -> line(known) + " " + known.update().text())
                 .toList();
         assertThat(ours).containsExactlyInAnyOrderElementsOf(expected);

@@ -14,7 +14,10 @@ public enum MoldauVersion {
     LEVEL_1,
 
     /// Broker modes, operators' requests, the balancer, changes of every quorum and its recovery.
-    LEVEL_2;
+    LEVEL_2,
+
+    /// Tiered storage, backups and the trash of deleted topics.
+    LEVEL_3;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -23,7 +26,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_2;
+    public static final MoldauVersion LATEST = LEVEL_3;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -1,0 +1,5 @@
+/// Opens the real object stores.
+@NullMarked
+package io.moldau.broker.store;
+
+import org.jspecify.annotations.NullMarked;
