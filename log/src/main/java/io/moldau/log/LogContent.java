@@ -383,6 +383,10 @@ final class LogContent {
         } finally {
             unlock();
         }
+        return isMissingFile(failure);
+    }
+
+    static boolean isMissingFile(IOException failure) {
         for (Throwable at = failure; at != null; at = at.getCause()) {
             // A file whose idle descriptor was closed reports its missing name as corruption.
             if (at instanceof NoSuchFileException || at instanceof CorruptLogException) {

@@ -43,6 +43,7 @@ final class LogHome {
     private volatile boolean hasDirectory;
     private volatile boolean unsaved;
     private volatile boolean retired;
+    private volatile boolean renamedAway;
 
     // Both: under the lock.
     private boolean changeAnnounced;
@@ -95,6 +96,11 @@ final class LogHome {
         return retired;
     }
 
+    /// Whether the directory has been renamed for deletion, or is about to be.
+    boolean isRenamedAway() {
+        return renamedAway;
+    }
+
     void retire() {
         retired = true;
     }
@@ -104,6 +110,14 @@ final class LogHome {
     /// What to throw at a caller that uses the log after [#retire].
     ApiException deleted() {
         return new ApiException(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Partition " + topicPartition + " has been deleted");
+    }
+
+    /// What to throw at a reader of a log that has ended. One that was only closed still exists, so the client should
+    /// look for its next leader.
+    ApiException unreadable() {
+        return renamedAway
+                ? deleted()
+                : new ApiException(Errors.NOT_LEADER_OR_FOLLOWER, "The log of " + topicPartition + " is closed");
     }
 
     /// A failing disk takes the directory offline; a log that contradicts itself is refused alone.
@@ -316,6 +330,8 @@ final class LogHome {
     @Nullable
     Path renameForDeletion(String newName) throws IOException {
         var from = place;
+        // Set first, so that a reader that misses a file knows why without the lock.
+        renamedAway = true;
         if (!hasDirectory || !storage.exists(from.directory())) {
             return null;
         }

@@ -72,7 +72,7 @@ final class LogReader {
             }
             // A deleted log keeps its closed segments, so another attempt would find the same.
             if (home.isRetired()) {
-                throw home.deleted();
+                throw home.unreadable();
             }
             // The segment went while we were looking: look again at what is there now.
         }
@@ -80,15 +80,10 @@ final class LogReader {
 
     /// A read that overlaps the deletion of its log can miss a file, which is not a disk failure.
     private RuntimeException readFailed(IOException e) {
-        // A deletion renames the directory before it retires the log, both under the lock.
-        content.lock();
-        try {
-            if (home.isRetired()) {
-                LOG.debug("A log was deleted while it was read partition={}", home.topicPartition(), e);
-                return home.deleted();
-            }
-        } finally {
-            content.unlock();
+        if ((home.isRetired() || home.isRenamedAway())
+                && (e instanceof ClosedChannelException || LogContent.isMissingFile(e))) {
+            LOG.debug("A log was deleted or closed while it was read partition={}", home.topicPartition(), e);
+            return home.unreadable();
         }
         return home.unlessOutOfDescriptors(e);
     }
@@ -271,6 +266,10 @@ final class LogReader {
                     reader);
             try {
                 return search.in(lookup);
+            } catch (TimeLookup.SegmentReleasedException _) {
+                if (home.isRetired()) {
+                    throw home.unreadable();
+                }
             } catch (IOException e) {
                 if (current.segments() == content.state().segments()) {
                     throw readFailed(e);

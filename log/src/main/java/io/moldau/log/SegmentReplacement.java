@@ -5,6 +5,7 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.CorruptLogException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +157,8 @@ final class SegmentReplacement {
                 LOG.debug("A log was deleted or moved while it was compacted partition={}", home.topicPartition());
                 return false;
             }
-            throw home.failed(e);
+            // The log may have moved, and its new disk is not at fault.
+            throw e instanceof CorruptLogException ? home.failed(e) : home.failedAt(place, e);
         }
     }
 

@@ -35,6 +35,11 @@ final class TimeLookup {
         ReadGuard.@Nullable Admission from(int segment, long offset, int wantedBytes) throws IOException;
     }
 
+    /// A segment has left the log. To skip it would give a later record than the right one.
+    static final class SegmentReleasedException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
     /// Looks into one batch.
     private interface Step {
         @Nullable
@@ -160,7 +165,7 @@ final class TimeLookup {
     private @Nullable TimestampAndOffset firstAtOrBehind(int i, long timestamp) throws IOException {
         var segment = segments[i];
         if (!segment.tryRetain()) {
-            return null;
+            throw new SegmentReleasedException();
         }
         try {
             long from = Math.max(segment.offsetBelowTimestamp(timestamp), localLogStartOffset);
@@ -178,7 +183,7 @@ final class TimeLookup {
     private @Nullable TimestampAndOffset walk(int i, long from, Step step) throws IOException {
         var segment = segments[i];
         if (!segment.tryRetain()) {
-            return null;
+            throw new SegmentReleasedException();
         }
         try {
             int size = i == segments.length - 1 ? activeSize : segment.sizeInBytes();

@@ -89,7 +89,9 @@ final class PartitionFlushes {
     private void force() {
         boolean done = false;
         ApiException refusal = null;
+        long end = 0;
         try {
+            end = mustForce() ? log.view().logEndOffset() : 0;
             log.flushRecords();
             done = true;
         } catch (StorageException e) {
@@ -102,12 +104,15 @@ final class PartitionFlushes {
         } finally {
             boolean forced = done;
             ApiException why = refusal;
-            partition.mailbox.submit(() -> forced(forced, why));
+            long expected = end;
+            partition.mailbox.submit(() -> forced(forced, why, expected));
         }
     }
 
     /// Inside the mailbox.
-    private void forced(boolean done, @Nullable ApiException refusal) {
+    ///
+    /// @param flushedAtLeast what the fsync must have covered for a flushed topic
+    private void forced(boolean done, @Nullable ApiException refusal, long flushedAtLeast) {
         flushRefused = refusal != null;
         if (refusal != null) {
             partition.leadership().flushWaits.end(Long.MAX_VALUE, refusal.error());
@@ -116,7 +121,7 @@ final class PartitionFlushes {
             partition.raise(state.onDurable(durableEnd()), true);
             partition.completeFlushWaits(partition.leadership());
         }
-        if (done && awaitsFlush(Long.MAX_VALUE)) {
+        if (done && (awaitsFlush(Long.MAX_VALUE) || log.flushedUpTo() < flushedAtLeast)) {
             // A move to another directory voids the fsync that was under way.
             commits.request();
         }

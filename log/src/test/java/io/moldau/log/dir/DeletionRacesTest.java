@@ -1,8 +1,10 @@
 package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -34,6 +36,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -82,6 +85,19 @@ class DeletionRacesTest {
             operation++;
         }
         assertThat(operation).as("file operations of the work").isPositive();
+    }
+
+    @Test
+    void aClosedLogIsNotReportedAsDeleted() throws IOException {
+        var race = new Race(Work.READ, Rename.DELETE, 0);
+        var batch = new BatchBuilder().append(race.time.milliseconds(), new byte[1], new byte[20]);
+        race.log.appendAsLeader(batch.build(), 1, AppendOrigin.CLIENT, race.time.milliseconds());
+        race.log.close();
+
+        assertThatExceptionOfType(ApiException.class)
+                .isThrownBy(() -> race.log.read(0, 100, 1, true))
+                .extracting(ApiException::error)
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     private static final class Race {
@@ -156,8 +172,9 @@ class DeletionRacesTest {
                     }
                 }
                 case TIME_LOOKUP -> {
-                    log.offsetForTimestamp(time.milliseconds(), 10);
-                    log.maxTimestamp();
+                    // It may be refused, but must not miss the record.
+                    assertThat(log.offsetForTimestamp(time.milliseconds(), 10)).isNotNull();
+                    assertThat(log.maxTimestamp()).isNotNull();
                 }
                 case COPY -> move();
             }
