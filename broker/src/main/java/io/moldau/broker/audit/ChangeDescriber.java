@@ -9,6 +9,7 @@ import io.moldau.metadata.image.ClientQuotasImage;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ClientQuotaRecord;
 import io.moldau.metadata.record.ConfigRecord;
@@ -59,6 +60,10 @@ final class ChangeDescriber {
             case PARTITION -> topic(MetadataRecords.uuid(record.getPartition().getTopicId()), before, after);
             case REMOVE_TOPIC ->
                 topic(MetadataRecords.uuid(record.getRemoveTopic().getTopicId()), before, after);
+            case TRASH_TOPIC ->
+                topic(MetadataRecords.uuid(record.getTrashTopic().getTopicId()), before, after);
+            case UNDELETE_TOPIC ->
+                topic(MetadataRecords.uuid(record.getUndeleteTopic().getTopicId()), before, after);
             case PARTITION_CHANGE ->
                 partition(
                         MetadataRecords.uuid(record.getPartitionChange().getTopicId()),
@@ -111,7 +116,13 @@ final class ChangeDescriber {
         TopicImage old = before.topics().topic(id);
         TopicImage now = after.topics().topic(id);
         TopicImage any = now == null ? old : now;
-        return any == null ? null : new Described("topic " + any.name(), partitions(old), partitions(now));
+        TrashedTopic left = before.trash().topic(id);
+        if (left != null) {
+            String of = now == null ? "topic " + left.name() + " (" + id + ")" : "topic " + now.name();
+            return new Described(of, "in the trash as " + left.name(), partitions(now));
+        }
+        String next = after.trash().contains(id) ? "in the trash" : partitions(now);
+        return any == null ? null : new Described("topic " + any.name(), partitions(old), next);
     }
 
     private static @Nullable String partitions(@Nullable TopicImage topic) {

@@ -36,6 +36,10 @@ public record ConfigurationsImage(HashPMap<ConfigResource, PSortedMap<String, St
                 overrides.isEmpty() ? resources.minus(resource) : resources.plus(resource, overrides));
     }
 
+    ConfigurationsImage replacing(ConfigResource resource, PSortedMap<String, String> overrides) {
+        return overrides.isEmpty() ? without(resource) : new ConfigurationsImage(resources.plus(resource, overrides));
+    }
+
     ConfigurationsImage without(ConfigResource resource) {
         return resources.containsKey(resource) ? new ConfigurationsImage(resources.minus(resource)) : this;
     }

@@ -1,13 +1,21 @@
 package io.moldau.metadata.image;
 
 import io.moldau.common.InvariantViolation;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionChangeRecord;
+import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.RemoveTopicRecord;
+import io.moldau.metadata.record.TrashTopicRecord;
+import io.moldau.metadata.record.UndeleteTopicRecord;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.pcollections.PVector;
+import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
 /// The way from one image to a later one.
@@ -30,6 +38,8 @@ public final class MetadataDelta {
     private ClientQuotasImage quotas;
     private PVector<MetadataRecord> openTransaction;
     private MetadataHistory history;
+    private TrashImage trash;
+    private final Set<Uuid> touchedTrash = new LinkedHashSet<>();
 
     public MetadataDelta(MetadataImage base) {
         this.base = base;
@@ -42,6 +52,7 @@ public final class MetadataDelta {
         this.quotas = base.quotas();
         this.openTransaction = base.openTransaction();
         this.history = base.history();
+        this.trash = base.trash();
     }
 
     /// The difference between two images, for a node that jumps over a part of the log by a snapshot.
@@ -58,6 +69,9 @@ public final class MetadataDelta {
         delta.quotas = target.quotas();
         delta.openTransaction = target.openTransaction();
         delta.history = target.history();
+        delta.trash = target.trash();
+        delta.touchedTrash.addAll(base.trash().byId().keySet());
+        delta.touchedTrash.addAll(target.trash().byId().keySet());
         return delta;
     }
 
@@ -116,15 +130,12 @@ public final class MetadataDelta {
             case BROKER_REGISTRATION_CHANGE -> cluster = cluster.with(record.getBrokerRegistrationChange());
             case BALANCE_DEFAULT -> features = new FeaturesImage(features.finalizedLevels(), true);
             case TOPIC -> topics.replay(record.getTopic());
-            case PARTITION -> topics.replay(record.getPartition());
-            case PARTITION_CHANGE -> topics.replay(record.getPartitionChange());
-            case REMOVE_TOPIC -> {
-                var resource = ConfigResource.topic(topics.replay(record.getRemoveTopic()));
-                configs = configs.without(resource);
-                touchedConfigs.add(resource);
-                history = history.withDeletedTopic(
-                        MetadataRecords.uuid(record.getRemoveTopic().getTopicId()));
-            }
+            case PARTITION -> apply(record.getPartition());
+            case PARTITION_CHANGE -> apply(record.getPartitionChange());
+            case REMOVE_TOPIC -> apply(record.getRemoveTopic());
+            case TRASH_TOPIC -> apply(record.getTrashTopic());
+            case UNDELETE_TOPIC -> apply(record.getUndeleteTopic());
+            case FORMER_NAME -> trash = trash.with(record.getFormerName());
             case CONFIG -> {
                 configs = configs.with(record.getConfig());
                 touchedConfigs.add(ConfigResource.of(record.getConfig()));
@@ -159,6 +170,62 @@ public final class MetadataDelta {
         }
     }
 
+    private void apply(PartitionRecord record) {
+        if (trash.contains(MetadataRecords.uuid(record.getTopicId()))) {
+            trash = trash.with(record);
+        } else {
+            topics.replay(record);
+        }
+    }
+
+    private void apply(PartitionChangeRecord record) {
+        if (trash.contains(MetadataRecords.uuid(record.getTopicId()))) {
+            trash = trash.with(record);
+        } else {
+            topics.replay(record);
+        }
+    }
+
+    private void apply(RemoveTopicRecord record) {
+        Uuid id = MetadataRecords.uuid(record.getTopicId());
+        if (trash.contains(id)) {
+            touchedTrash.add(id);
+        } else {
+            dropConfigs(topics.remove(id).name());
+        }
+        trash = trash.removed(id);
+        history = history.withDeletedTopic(id);
+    }
+
+    private void apply(TrashTopicRecord record) {
+        TopicImage topic = topics.remove(MetadataRecords.uuid(record.getTopicId()));
+        var settings = TreePMap.from(configs.overrides(ConfigResource.topic(topic.name())));
+        dropConfigs(topic.name());
+        trash = trash.with(new TrashedTopic(topic, settings, record.getDeletedMs()));
+        touchedTrash.add(topic.id());
+    }
+
+    private void apply(UndeleteTopicRecord record) {
+        TrashedTopic trashed = trash.existing(MetadataRecords.uuid(record.getTopicId()));
+        topics.undelete(trashed.topic(), record.getName());
+        var resource = ConfigResource.topic(record.getName());
+        configs = configs.replacing(resource, trashed.settings());
+        touchedConfigs.add(resource);
+        trash = trash.undeleted(trashed.id());
+        touchedTrash.add(trashed.id());
+    }
+
+    private void dropConfigs(String topic) {
+        var resource = ConfigResource.topic(topic);
+        configs = configs.without(resource);
+        touchedConfigs.add(resource);
+    }
+
+    /// Topics that may have entered or left the trash.
+    public Set<Uuid> touchedTrash() {
+        return Collections.unmodifiableSet(touchedTrash);
+    }
+
     public MetadataImage base() {
         return base;
     }
@@ -184,7 +251,8 @@ public final class MetadataDelta {
                 security,
                 quotas,
                 openTransaction,
-                history);
+                history,
+                trash);
     }
 
     /// Whether this leads from the metadata of a lost quorum to that of a recovered one. What the new image

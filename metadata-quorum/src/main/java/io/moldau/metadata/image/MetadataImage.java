@@ -20,7 +20,8 @@ public record MetadataImage(
         SecurityImage security,
         ClientQuotasImage quotas,
         PVector<MetadataRecord> openTransaction,
-        MetadataHistory history) {
+        MetadataHistory history,
+        TrashImage trash) {
 
     public static final MetadataImage EMPTY = new MetadataImage(
             MetadataProvenance.EMPTY,
@@ -33,7 +34,7 @@ public record MetadataImage(
             ClientQuotasImage.EMPTY,
             TreePVector.empty());
 
-    /// Without a history.
+    /// Without a history and a trash.
     public MetadataImage(
             MetadataProvenance provenance,
             FeaturesImage features,
@@ -54,7 +55,8 @@ public record MetadataImage(
                 security,
                 quotas,
                 openTransaction,
-                MetadataHistory.EMPTY);
+                MetadataHistory.EMPTY,
+                TrashImage.EMPTY);
     }
 
     public long offset() {
@@ -83,7 +85,8 @@ public record MetadataImage(
                 security,
                 quotas,
                 openTransaction,
-                history);
+                history,
+                trash);
     }
 
     /// The same without these partitions, which exist. Their topics stay.
@@ -93,7 +96,17 @@ public record MetadataImage(
             fewer = fewer.without(partition);
         }
         return new MetadataImage(
-                provenance, features, cluster, fewer, configs, producerIds, security, quotas, openTransaction, history);
+                provenance,
+                features,
+                cluster,
+                fewer,
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction,
+                history,
+                trash);
     }
 
     /// Whether the other image holds the same metadata, wherever it stands in the log and whatever its history.
@@ -111,6 +124,8 @@ public record MetadataImage(
                 producerIds,
                 security,
                 quotas,
-                openTransaction);
+                openTransaction,
+                MetadataHistory.EMPTY,
+                trash);
     }
 }

@@ -8,7 +8,6 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
-import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,12 +42,12 @@ public final class TopicsDelta {
         var delta = new TopicsDelta(base);
         delta.image = target;
         for (TopicImage old : base.topics()) {
-            if (target.topic(old.id()) == null) {
+            if (sameTopic(target, old) == null) {
                 delta.deleted.put(old.id(), old);
             }
         }
         for (TopicImage topic : target.topics()) {
-            @Nullable TopicImage old = base.topic(topic.id());
+            @Nullable TopicImage old = sameTopic(base, topic);
             if (topic == old) {
                 continue;
             }
@@ -63,6 +62,12 @@ public final class TopicsDelta {
             }
         }
         return delta;
+    }
+
+    /// A topic that was undeleted under another name counts as one that is gone and one that is new.
+    private static @Nullable TopicImage sameTopic(TopicsImage in, TopicImage topic) {
+        @Nullable TopicImage found = in.topic(topic.name());
+        return found != null && found.id().equals(topic.id()) ? found : null;
     }
 
     void replay(TopicRecord record) {
@@ -87,9 +92,9 @@ public final class TopicsDelta {
         put(topic, record.getPartitionId(), partition.merge(record));
     }
 
-    /// Returns the name of the topic that is gone.
-    String replay(RemoveTopicRecord record) {
-        TopicImage topic = existing(MetadataRecords.uuid(record.getTopicId()));
+    /// Returns the topic that is gone.
+    TopicImage remove(Uuid id) {
+        TopicImage topic = existing(id);
         open = null;
         image = image.without(topic);
         changed.remove(topic.id());
@@ -97,7 +102,20 @@ public final class TopicsDelta {
         if (old != null) {
             deleted.put(topic.id(), old);
         }
-        return topic.name();
+        return topic;
+    }
+
+    void undelete(TopicImage trashed, String name) {
+        close();
+        image = image.withTopic(name, trashed.id());
+        changed.put(trashed.id(), new TreeSet<>());
+        if (sameTopic(base, existing(trashed.id())) != null) {
+            deleted.remove(trashed.id());
+        }
+        trashed.partitions().forEach((id, partition) -> {
+            var newEpoch = PartitionChangeRecord.newBuilder().setLeader(partition.leader());
+            put(existing(trashed.id()), id, partition.merge(newEpoch.build()));
+        });
     }
 
     private void put(TopicImage topic, int partition, PartitionRegistration registration) {
@@ -142,7 +160,7 @@ public final class TopicsDelta {
     }
 
     /// Topics the base image had and that are gone, as they were. One that was created again under the same name is
-    /// here with its old id.
+    /// here with its old id. They may be in the trash, or undeleted under another name.
     public Collection<TopicImage> deletedTopics() {
         return Collections.unmodifiableCollection(deleted.values());
     }
@@ -163,7 +181,7 @@ public final class TopicsDelta {
         }
         changed.forEach((id, partitions) -> {
             TopicImage topic = existing(id);
-            @Nullable TopicImage oldTopic = base.topic(id);
+            @Nullable TopicImage oldTopic = sameTopic(base, topic);
             for (int partition : partitions) {
                 PartitionRegistration now = Objects.requireNonNull(topic.partition(partition));
                 @Nullable PartitionRegistration before = oldTopic == null ? null : oldTopic.partition(partition);

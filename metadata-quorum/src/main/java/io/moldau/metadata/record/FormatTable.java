@@ -2,6 +2,7 @@ package io.moldau.metadata.record;
 
 import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
+import static io.moldau.common.MoldauVersion.LEVEL_3;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -219,7 +220,20 @@ final class FormatTable {
             row(LEVEL_2, "PermitStopResponse", "reasons blocked_partitions quorum_blocked"),
             row(LEVEL_2, "ReportSilenceRequest", "broker_id broker_epoch silent timeout_ms heartbeat_interval_ms seen"),
             row(LEVEL_2, "ReportSilenceRequest.SilentBroker", "broker_id broker_epoch silent_ms"),
-            row(LEVEL_2, "ReportSilenceResponse", ""));
+            row(LEVEL_2, "ReportSilenceResponse", ""),
+            // Level 3: the trash
+            row(LEVEL_3, "MetadataRecord", "trash_topic undelete_topic former_name"),
+            row(LEVEL_3, "TrashTopicRecord", "topic_id deleted_ms"),
+            row(LEVEL_3, "UndeleteTopicRecord", "topic_id name"),
+            row(LEVEL_3, "FormerNameRecord", "topic_id name deleted_ms"),
+            row(LEVEL_3, "ListTrashRequest", ""),
+            row(LEVEL_3, "ListTrashResponse", "topics keep_ms"),
+            row(LEVEL_3, "TrashEntry", "topic_id name partitions deleted_ms"),
+            row(LEVEL_3, "UndeleteTopicRequest", "topic_id name"),
+            row(LEVEL_3, "UndeleteTopicResponse", "leaderless_partitions shrunk_partitions"),
+            row(LEVEL_3, "PurgeTopicsRequest", "topic_ids"),
+            row(LEVEL_3, "PurgeTopicsResponse", "purged"),
+            row(LEVEL_3, "ReclaimTrashRequest", "broker_id topic_ids seen"));
 
     private FormatTable() {}
 

@@ -26,6 +26,7 @@ import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.RemoveUserScramCredentialRecord;
 import io.moldau.metadata.record.ReplicaList;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.metadata.record.UndeleteTopicRecord;
 import io.moldau.metadata.record.UnregisterBrokerRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,7 +52,7 @@ public final class RandomRecords {
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
         return switch (random.nextInt(17)) {
             case 0, 1 -> newTopic(image);
-            case 2 -> topics.isEmpty() ? List.of() : List.of(remove(pick(topics)));
+            case 2 -> topics.isEmpty() ? List.of() : delete(image, pick(topics));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
             case 7 -> List.of(config());
             case 8 ->
@@ -181,6 +182,25 @@ public final class RandomRecords {
                     .toRecord(MetadataRecords.id(id), partition)));
         }
         return records;
+    }
+
+    private List<MetadataRecord> delete(MetadataImage image, TopicImage topic) {
+        if (!image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3) || random.nextInt(6) == 0) {
+            return List.of(remove(topic));
+        }
+        if (image.trash().isEmpty() || random.nextBoolean()) {
+            return List.of(TrashedTopic.record(topic.id(), random.nextInt(1000)));
+        }
+        TopicImage trashed = pick(image.trash().oldestFirst()).topic();
+        String name = random.nextBoolean() ? trashed.name() : "topic-" + random.nextInt(12);
+        if (image.topics().topic(name) != null) {
+            return random.nextBoolean() ? changePartition(trashed) : List.of(remove(trashed));
+        }
+        return List.of(MetadataRecord.newBuilder()
+                .setUndeleteTopic(UndeleteTopicRecord.newBuilder()
+                        .setTopicId(MetadataRecords.id(trashed.id()))
+                        .setName(name))
+                .build());
     }
 
     private static MetadataRecord remove(TopicImage topic) {

@@ -16,6 +16,7 @@ import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
 import io.moldau.metadata.message.QuorumProto;
 import io.moldau.metadata.message.RecoveryProto;
+import io.moldau.metadata.message.TrashProto;
 import io.moldau.metadata.record.FormatLevels.Need;
 import io.moldau.metadata.record.FormatLevels.Row;
 import java.io.IOException;
@@ -36,6 +37,7 @@ class FormatLevelsTest {
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
             RecoveryProto.getDescriptor(),
+            TrashProto.getDescriptor(),
             BalanceProto.getDescriptor(),
             ControllerStatusProto.getDescriptor(),
             OperatorProto.getDescriptor());

@@ -6,12 +6,14 @@ import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.AclsImage;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.ClientQuotasImage;
+import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.ControllerRegistration;
 import io.moldau.metadata.image.MetadataHistory;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.ScramImage;
 import io.moldau.metadata.image.SecurityImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.message.SnapshotFooter;
 import io.moldau.metadata.message.SnapshotHeader;
 import io.moldau.metadata.record.ClusterRecord;
@@ -29,6 +31,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -113,26 +116,17 @@ public final class ImageWriter {
                     .setLastBrokerEpoch(image.cluster().lastBrokerEpoch())
                     .build()));
         }
-        for (TopicImage topic : image.topics().topics()) {
-            Id id = MetadataRecords.id(topic.id());
-            to.accept(MetadataRecords.of(TopicRecord.newBuilder()
-                    .setName(topic.name())
-                    .setTopicId(id)
-                    .build()));
-            topic.partitions()
-                    .forEach((partition, registration) ->
-                            to.accept(MetadataRecords.of(registration.toRecord(id, partition))));
+        // Before the other topics, which may have their names.
+        for (TrashedTopic trashed : image.trash().oldestFirst()) {
+            topic(trashed.topic(), to);
+            configs(ConfigResource.topic(trashed.name()), trashed.settings(), to);
+            to.accept(TrashedTopic.record(trashed.id(), trashed.deletedMs()));
         }
-        image.configs()
-                .resources()
-                .forEach((resource, overrides) -> overrides.forEach((name, value) -> {
-                    to.accept(MetadataRecords.of(ConfigRecord.newBuilder()
-                            .setResourceType(resource.type().code())
-                            .setResourceName(resource.name())
-                            .setName(name)
-                            .setValue(value)
-                            .build()));
-                }));
+        image.trash().formerNames().toRecords().forEach(to);
+        for (TopicImage topic : image.topics().topics()) {
+            topic(topic, to);
+        }
+        image.configs().resources().forEach((resource, overrides) -> configs(resource, overrides, to));
         if (image.producerIds().nextProducerId() != 0) {
             to.accept(MetadataRecords.of(ProducerIdsRecord.newBuilder()
                     .setBrokerId(-1)
@@ -152,6 +146,24 @@ public final class ImageWriter {
             to.accept(image.history().recovery().toRecord());
         }
         image.openTransaction().forEach(to);
+    }
+
+    private static void topic(TopicImage topic, Consumer<MetadataRecord> to) {
+        Id id = MetadataRecords.id(topic.id());
+        to.accept(MetadataRecords.of(
+                TopicRecord.newBuilder().setName(topic.name()).setTopicId(id).build()));
+        topic.partitions()
+                .forEach((partition, registration) ->
+                        to.accept(MetadataRecords.of(registration.toRecord(id, partition))));
+    }
+
+    private static void configs(ConfigResource resource, Map<String, String> overrides, Consumer<MetadataRecord> to) {
+        overrides.forEach((name, value) -> to.accept(MetadataRecords.of(ConfigRecord.newBuilder()
+                .setResourceType(resource.type().code())
+                .setResourceName(resource.name())
+                .setName(name)
+                .setValue(value)
+                .build())));
     }
 
     private static void security(SecurityImage image, Consumer<MetadataRecord> to) {

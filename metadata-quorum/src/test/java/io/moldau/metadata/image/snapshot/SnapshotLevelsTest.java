@@ -70,7 +70,8 @@ class SnapshotLevelsTest {
                 base.security(),
                 base.quotas(),
                 base.openTransaction().plus(level(MoldauVersion.LATEST.level() + 1)),
-                base.history());
+                base.history(),
+                base.trash());
         var out = new ByteArrayOutputStream();
         ImageWriter.write(newer, 5, 1, out);
         assertThatThrownBy(() -> ImageReader.read(new ByteArrayInputStream(out.toByteArray())))
