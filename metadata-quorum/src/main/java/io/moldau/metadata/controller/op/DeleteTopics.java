@@ -98,7 +98,7 @@ public final class DeleteTopics {
                             null, id, Errors.INVALID_REQUEST, "The request has this topic's id twice. Give it once."));
                 }
             } else {
-                results.add(delete(image, name, id, byId, records, quota));
+                results.add(delete(image, name, id, byId, records, quota, version));
             }
         }
         return ControllerResult.of(
@@ -124,7 +124,8 @@ public final class DeleteTopics {
             Uuid id,
             Map<Uuid, String> byId,
             List<MetadataRecord> records,
-            MutationQuota quota) {
+            MutationQuota quota,
+            short version) {
         @Nullable
         TopicImage topic =
                 name == null ? image.topics().topic(id) : image.topics().topic(name);
@@ -145,6 +146,7 @@ public final class DeleteTopics {
                     "The request has this topic by name and by id. Give one of them.");
         }
         try {
+            DeleteProtection.checkDeletion(image, topic.name(), version);
             quota.take(topic.partitions().size());
         } catch (ApiException e) {
             return failure(name, topic.id(), e.error(), e.getMessage());
