@@ -540,6 +540,24 @@ groups:
           summary: "{{ $labels.instance }} cannot connect to a running broker"
           description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
+      - alert: MoldauTierStoreUnusable
+        expr: "moldau_hazards{kind=\"tier_store_unusable\"} > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of tiered storage"
+          description: "It uploads nothing and keeps its segments, so its disk fills. Check moldau.store.url and the store."
+          runbook_url: "ops/docs/operations.md#moldautierstoreunusable"
+      - alert: MoldauTierFailing
+        expr: "increase(moldau_tier_task_errors_total[2m]) > 0 or increase(moldau_tier_read_errors_total[2m]) > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to upload, read or delete tiered records"
+          description: "Its log names the partition and the cause. Watch moldau_tier_upload_lag_records and the disks."
+          runbook_url: "ops/docs/operations.md#moldautierfailing"
       - alert: MoldauRecoveryUnfinished
         expr: "moldau_hazards{kind=\"recovery_unfinished\"} > 0"
         for: 5m

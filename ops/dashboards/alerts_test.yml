@@ -1293,6 +1293,49 @@ tests:
               description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
   - interval: 30s
+    name: MoldauTierStoreUnusable
+    input_series:
+      - series: "moldau_hazards{kind=\"tier_store_unusable\",instance=\"a:9644\"}"
+        values: "0x4 1x20"
+      - series: "moldau_hazards{kind=\"tier_store_unusable\",instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTierStoreUnusable
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauTierStoreUnusable
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              kind: "tier_store_unusable"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 cannot use the store of tiered storage"
+              description: "It uploads nothing and keeps its segments, so its disk fills. Check moldau.store.url and the store."
+              runbook_url: "ops/docs/operations.md#moldautierstoreunusable"
+  - interval: 30s
+    name: MoldauTierFailing
+    input_series:
+      - series: "moldau_tier_task_errors_total{instance=\"a:9644\"}"
+        values: "0+1x24"
+      - series: "moldau_tier_task_errors_total{instance=\"b:9644\"}"
+        values: "0x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTierFailing
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauTierFailing
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 keeps failing to upload, read or delete tiered records"
+              description: "Its log names the partition and the cause. Watch moldau_tier_upload_lag_records and the disks."
+              runbook_url: "ops/docs/operations.md#moldautierfailing"
+  - interval: 30s
     name: MoldauRecoveryUnfinished
     input_series:
       - series: "moldau_hazards{kind=\"recovery_unfinished\",instance=\"a:9644\"}"

@@ -25,6 +25,7 @@ import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.store.StoreComponent;
 import io.moldau.broker.component.telemetry.TelemetryComponent;
+import io.moldau.broker.component.tier.TierComponent;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.DirectoryStamps;
@@ -108,6 +109,7 @@ public final class BrokerAssembly {
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
+                new TierComponent(node, stores.tier(), replicas.partitions(), epoch),
                 new MaintenanceComponent(node, logs));
 
         this.view = new NodeView.Broker(

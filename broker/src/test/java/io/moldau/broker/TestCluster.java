@@ -3,6 +3,7 @@ package io.moldau.broker;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.testing.FreePorts;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final Map<Integer, Map<String, String>> settings = new TreeMap<>();
     private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
+    private final Map<Integer, Hazards> hazards = new ConcurrentHashMap<>();
     private final Map<Integer, LogStorage> storages = new HashMap<>();
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
 
@@ -101,6 +103,7 @@ final class TestCluster implements AutoCloseable {
     /// Starts one and does not wait until it serves.
     Node begin(int id) {
         NodeServices services = NodeServices.real().withFaults(faults);
+        hazards.put(id, services.hazards());
         LogStorage storage = storages.get(id);
         Node node = Node.start(
                 NodeConfig.fromProperties(Objects.requireNonNull(settings.get(id))),
@@ -111,6 +114,10 @@ final class TestCluster implements AutoCloseable {
 
     void stop(int id) {
         Objects.requireNonNull(nodes.remove(id)).close();
+    }
+
+    Hazards hazards(int id) {
+        return Objects.requireNonNull(hazards.get(id));
     }
 
     Node node(int id) {

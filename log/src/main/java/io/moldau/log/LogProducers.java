@@ -161,13 +161,22 @@ final class LogProducers {
         return offsets;
     }
 
-    /// Forgets all of them, with their snapshots, for a log that is empty.
-    void clear() throws IOException {
+    /// Forgets all of them, with their snapshots, for a log that is empty and begins at `offset`.
+    ///
+    /// @param kept the content of the snapshot at `offset`, whose producers stay; empty for none
+    void startAgain(long offset, byte[] kept) throws IOException {
+        var restored = ProducerSnapshot.parse(
+                kept,
+                environment.time().milliseconds(),
+                environment.producerIdExpirationMs().getAsInt(),
+                environment.producerMemory());
         for (long snapshot : snapshotOffsets()) {
-            home.delete(home.snapshot(snapshot));
+            if (snapshot != offset || restored.isEmpty()) {
+                home.delete(home.snapshot(snapshot));
+            }
         }
-        newestSnapshot = -1;
-        states = new ProducerStates();
+        newestSnapshot = restored.isEmpty() ? -1 : offset;
+        states = restored.orElseGet(ProducerStates::new);
     }
 
     // ---- snapshots

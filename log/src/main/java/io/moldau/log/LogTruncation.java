@@ -16,6 +16,8 @@ import java.util.List;
 /// Takes the log's lock, except in [#beginBeforeLogStart].
 final class LogTruncation {
 
+    private static final byte[] NO_SNAPSHOT = {};
+
     private final LogHome home;
     private final LogContent content;
     private final LogEpochs epochs;
@@ -70,7 +72,7 @@ final class LogTruncation {
             }
             beforeCut(end);
             if (end <= view.localLogStartOffset()) {
-                startAgain(end);
+                startAgain(end, snapshotAtStart(end));
             } else {
                 cut(end);
             }
@@ -79,6 +81,15 @@ final class LogTruncation {
         } finally {
             content.unlock();
         }
+    }
+
+    /// A tiered log continues records that are not here, so it keeps what it knew of their producers.
+    private byte[] snapshotAtStart(long offset) throws IOException {
+        var storage = environment.storage();
+        boolean kept = offset > 0
+                && offset == content.state().view().localLogStartOffset()
+                && storage.exists(home.snapshot(offset));
+        return kept ? storage.readAll(home.snapshot(offset)) : NO_SNAPSHOT;
     }
 
     /// Where the batch begins that holds the offset: a batch is kept or cut as a whole.
@@ -160,16 +171,26 @@ final class LogTruncation {
     /// Throws everything away; the log is empty and begins at `offset`.
     void truncateFullyAndStartAt(long offset) {
         synchronized (content.startLock) {
-            truncateFully(offset);
+            truncateFully(offset, NO_SNAPSHOT);
         }
     }
 
-    private void truncateFully(long offset) {
+    void truncateFullyAndStartAt(long offset, byte[] producerSnapshot) {
+        synchronized (content.startLock) {
+            truncateFully(offset, producerSnapshot);
+        }
+    }
+
+    private void truncateFully(long offset, byte[] producerSnapshot) {
         content.lock();
         try {
             content.ensureOpen();
             beforeCut(offset);
-            startAgain(offset);
+            if (producerSnapshot.length > 0) {
+                // Durable first: after a crash the empty log must not lack its open transactions.
+                environment.storage().replace(home.snapshot(offset), producerSnapshot, true);
+            }
+            startAgain(offset, producerSnapshot);
         } catch (IOException e) {
             throw home.failed(e);
         } finally {
@@ -177,7 +198,7 @@ final class LogTruncation {
         }
     }
 
-    private void startAgain(long offset) throws IOException {
+    private void startAgain(long offset, byte[] producerSnapshot) throws IOException {
         // The journal must never say that the log starts below its first segment, nor expect records of segments that
         // are gone. So a start that moves up is noted before the segments go, and one that moves down after.
         // On a disk that is short of space the note comes first in either case, while its failure still changes
@@ -201,7 +222,7 @@ final class LogTruncation {
             home.logStartAdvanced(offset);
         }
         guard.gone(List.of(old));
-        producers.clear();
+        producers.startAgain(offset, producerSnapshot);
         producers.noteTransactions(offset);
         epochs.clear();
         content.resetHighWatermark(offset);

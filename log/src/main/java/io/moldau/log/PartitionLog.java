@@ -486,6 +486,13 @@ public final class PartitionLog implements ScrubbedLog {
         truncation().truncateFullyAndStartAt(offset);
     }
 
+    /// [#truncateFullyAndStartAt(long)] for a log whose earlier records are in tiered storage.
+    ///
+    /// @param producerSnapshot the producer states at `offset`; empty if they are unknown
+    public void truncateFullyAndStartAt(long offset, byte[] producerSnapshot) {
+        truncation().truncateFullyAndStartAt(offset, producerSnapshot);
+    }
+
     /// Makes everything below `offset` unreadable, as DeleteRecords asks. Durable on return: the records never
     /// come back, whatever happens next. Segments that hold nothing else go with the next retention.
     ///

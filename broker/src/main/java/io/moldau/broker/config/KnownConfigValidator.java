@@ -30,7 +30,13 @@ public final class KnownConfigValidator implements ConfigValidator {
     public Optional<ApiError> validate(ConfigResource resource, Map<String, String> overrides) {
         return Optional.ofNullable(
                 switch (resource.type()) {
-                    case TOPIC -> topic(resource.name(), overrides);
+                    case TOPIC -> {
+                        ApiError error = topic(resource.name(), overrides);
+                        yield error != null
+                                ? error
+                                : TieredTopics.check(
+                                        resource.name(), overrides, node, key -> defaultValue(resource.type(), key));
+                    }
                     case BROKER -> broker(resource.name(), overrides);
                     case GROUP -> group(resource.name(), overrides);
                     case CLIENT_METRICS -> clientMetrics(resource.name(), overrides);

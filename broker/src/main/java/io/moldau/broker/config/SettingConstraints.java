@@ -33,6 +33,7 @@ final class SettingConstraints {
                 () -> notZero(LogKeys.LOG_RETENTION_MINUTES),
                 () -> notZero(LogKeys.LOG_RETENTION_HOURS),
                 this::checkSynonyms,
+                () -> TieredTopics.checkNode(values),
                 () -> AnonymousListeners.check(config));
     }
 

@@ -88,6 +88,7 @@ public final class StoreKeys {
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(URL),
+            KnownKey.used(TieredStorageKeys.DELETE_DELAY_MS),
             KnownKey.used(ENDPOINT),
             KnownKey.used(REGION),
             KnownKey.used(PATH_STYLE),

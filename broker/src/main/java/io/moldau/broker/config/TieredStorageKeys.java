@@ -9,22 +9,44 @@ import java.util.List;
 /// Keys about tiered storage.
 public final class TieredStorageKeys {
 
+    public static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = ConfigKey.of(
+                    "log.local.retention.bytes", ConfigType.longAtLeast(-2L))
+            .defaultTo(-2L)
+            .describedAs("Size of the part of a tiered log that stays on local disk; -2 follows the whole log's.");
+
+    public static final ConfigKey<Long> LOG_LOCAL_RETENTION_MS = ConfigKey.of(
+                    "log.local.retention.ms", ConfigType.longAtLeast(-2L))
+            .defaultTo(-2L)
+            .describedAs("Age of the part of a tiered log that stays on local disk; -2 follows the whole log's.");
+
+    public static final ConfigKey<Long> TASK_INTERVAL_MS = ConfigKey.of(
+                    "remote.log.manager.task.interval.ms", ConfigType.longAtLeast(1L))
+            .defaultTo(30_000L)
+            .importance(LOW)
+            .describedAs("How often copying and expiry run.");
+
+    public static final ConfigKey<Integer> READER_THREADS = ConfigKey.of(
+                    "remote.log.reader.threads", ConfigType.intAtLeast(1))
+            .defaultTo(10)
+            .describedAs(
+                    "Threads that read from remote storage. A change takes effect in the node's configuration, at its start.");
+
+    public static final ConfigKey<Boolean> SYSTEM_ENABLE = ConfigKey.of(
+                    "remote.log.storage.system.enable", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether segments may be kept in remote storage at all.");
+
+    public static final ConfigKey<Integer> DELETE_DELAY_MS = ConfigKey.of(
+                    "moldau.tier.delete.delay.ms", ConfigType.intAtLeast(1))
+            .defaultTo(600_000)
+            .importance(LOW)
+            .describedAs(
+                    "How long objects stay in the store after their records have expired, for readers with older metadata. Also the time between two sweeps for orphans.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
-            KnownKey.accepted(
-                            ConfigKey.of("log.local.retention.bytes", ConfigType.longAtLeast(-2L))
-                                    .defaultTo(-2L)
-                                    .describedAs(
-                                            "Size of the part of a tiered log that stays on local disk; -2 follows the whole log's."),
-                            Reasons.TIERED)
-                    .clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("log.local.retention.ms", ConfigType.longAtLeast(-2L))
-                                    .defaultTo(-2L)
-                                    .describedAs(
-                                            "Age of the part of a tiered log that stays on local disk; -2 follows the whole log's."),
-                            Reasons.TIERED)
-                    .clusterWide(),
+            KnownKey.used(LOG_LOCAL_RETENTION_BYTES).clusterWide(),
+            KnownKey.used(LOG_LOCAL_RETENTION_MS).clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("log.remote.copy.lag.bytes", ConfigType.longAtLeast(-1L))
                                     .defaultTo(-1L)
@@ -115,12 +137,7 @@ public final class TieredStorageKeys {
                                     .describedAs("Threads that serve followers of tiered topics."),
                             Reasons.TIERED)
                     .clusterWide(),
-            KnownKey.accepted(
-                    ConfigKey.of("remote.log.manager.task.interval.ms", ConfigType.longAtLeast(1L))
-                            .defaultTo(30_000L)
-                            .importance(LOW)
-                            .describedAs("How often copying and expiry run."),
-                    Reasons.TIERED),
+            KnownKey.used(TASK_INTERVAL_MS),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.manager.task.retry.backoff.max.ms", ConfigType.longAtLeast(1L))
                             .defaultTo(30_000L)
@@ -177,12 +194,7 @@ public final class TieredStorageKeys {
                             .defaultTo(100)
                             .describedAs("Maximum number of reads from remote storage that may wait."),
                     Reasons.TIERED),
-            KnownKey.accepted(
-                            ConfigKey.of("remote.log.reader.threads", ConfigType.intAtLeast(1))
-                                    .defaultTo(10)
-                                    .describedAs("Threads that read from remote storage."),
-                            Reasons.TIERED)
-                    .clusterWide(),
+            KnownKey.used(READER_THREADS).clusterWide(),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.storage.manager.class.name", ConfigType.string())
                             .describedAs("Class that stores segments remotely."),
@@ -196,11 +208,7 @@ public final class TieredStorageKeys {
                             .defaultTo("rsm.config.")
                             .describedAs("Prefix of the keys handed to the storage plugin."),
                     Reasons.TIERED),
-            KnownKey.later(
-                    ConfigKey.of("remote.log.storage.system.enable", ConfigType.bool())
-                            .defaultTo(false)
-                            .describedAs("Whether segments may be kept in remote storage at all."),
-                    Reasons.TIERED));
+            KnownKey.used(SYSTEM_ENABLE));
 
     private TieredStorageKeys() {}
 }

@@ -204,6 +204,34 @@ public final class TopicConfigKeys {
             .defaultTo(false)
             .describedAs("Lets share groups use the topic as a dead-letter topic.");
 
+    public static final ConfigKey<Long> LOCAL_RETENTION_BYTES = ConfigKey.of(
+                    "local.retention.bytes", ConfigType.longAtLeast(-2L))
+            .defaultTo(-2L)
+            .standInFor("log.local.retention.bytes")
+            .describedAs(
+                    "Size of the part of a tiered log that stays on local disk; -2 follows" + " `retention.bytes`.");
+
+    public static final ConfigKey<Long> LOCAL_RETENTION_MS = ConfigKey.of(
+                    "local.retention.ms", ConfigType.longAtLeast(-2L))
+            .defaultTo(-2L)
+            .standInFor("log.local.retention.ms")
+            .describedAs("Age of the part of a tiered log that stays on local disk; -2 follows" + " `retention.ms`.");
+
+    public static final ConfigKey<Boolean> REMOTE_LOG_COPY_DISABLE = ConfigKey.of(
+                    "remote.log.copy.disable", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether a tiered topic stops copying and only reads what is there.");
+
+    public static final ConfigKey<Boolean> REMOTE_LOG_DELETE_ON_DISABLE = ConfigKey.of(
+                    "remote.log.delete.on.disable", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether remote data is deleted when tiering is disabled for the topic.");
+
+    public static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE = ConfigKey.of(
+                    "remote.storage.enable", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether this topic's segments go to remote storage.");
+
     /// Every key of this area, in the order of the documentation.
     static final List<KnownKey> ALL = List.of(
             KnownKey.used(CLEANUP_POLICY).clusterWide(),
@@ -220,22 +248,8 @@ public final class TopicConfigKeys {
             KnownKey.used(INDEX_INTERVAL_BYTES).clusterWide(),
             KnownKey.used(INTERNAL_SEGMENT_BYTES).clusterWide(),
             KnownKey.used(LEADER_REPLICATION_THROTTLED_REPLICAS).clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("local.retention.bytes", ConfigType.longAtLeast(-2L))
-                                    .defaultTo(-2L)
-                                    .standInFor("log.local.retention.bytes")
-                                    .describedAs("Size of the part of a tiered log that stays on local disk; -2 follows"
-                                            + " `retention.bytes`."),
-                            Reasons.TIERED)
-                    .clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("local.retention.ms", ConfigType.longAtLeast(-2L))
-                                    .defaultTo(-2L)
-                                    .standInFor("log.local.retention.ms")
-                                    .describedAs("Age of the part of a tiered log that stays on local disk; -2 follows"
-                                            + " `retention.ms`."),
-                            Reasons.TIERED)
-                    .clusterWide(),
+            KnownKey.used(LOCAL_RETENTION_BYTES).clusterWide(),
+            KnownKey.used(LOCAL_RETENTION_MS).clusterWide(),
             KnownKey.used(MAX_COMPACTION_LAG_MS).clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("max.decompressed.message.bytes", ConfigType.intBetween(1, 2_147_483_639))
@@ -269,25 +283,9 @@ public final class TopicConfigKeys {
                                     .describedAs("How old a segment is before it may be copied to remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("remote.log.copy.disable", ConfigType.bool())
-                                    .defaultTo(false)
-                                    .describedAs("Whether a tiered topic stops copying and only reads what is there."),
-                            Reasons.TIERED)
-                    .clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("remote.log.delete.on.disable", ConfigType.bool())
-                                    .defaultTo(false)
-                                    .describedAs(
-                                            "Whether remote data is deleted when tiering is disabled for the topic."),
-                            Reasons.TIERED)
-                    .clusterWide(),
-            KnownKey.later(
-                            ConfigKey.of("remote.storage.enable", ConfigType.bool())
-                                    .defaultTo(false)
-                                    .describedAs("Whether this topic's segments go to remote storage."),
-                            Reasons.TIERED)
-                    .clusterWide(),
+            KnownKey.used(REMOTE_LOG_COPY_DISABLE).clusterWide(),
+            KnownKey.used(REMOTE_LOG_DELETE_ON_DISABLE).clusterWide(),
+            KnownKey.used(REMOTE_STORAGE_ENABLE).clusterWide(),
             KnownKey.used(RETENTION_BYTES).clusterWide(),
             KnownKey.used(RETENTION_MS).clusterWide(),
             KnownKey.used(SEGMENT_BYTES).clusterWide(),

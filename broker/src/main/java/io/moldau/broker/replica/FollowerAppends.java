@@ -8,6 +8,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.OutOfDescriptorsException;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatch;
@@ -229,6 +230,22 @@ final class FollowerAppends {
                     term.leaderEpoch());
             keepAcknowledged(term, offset);
             log.truncateFullyAndStartAt(offset);
+            afterCut();
+        });
+    }
+
+    /// The tier wins over whatever this log holds.
+    void startAtTier(FollowerTerm term, TierPointer tier, byte[] producers, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            LOG.info(
+                    "Restarting the log at the end of its tier partition={} offset={} logEnd={} leader={} leaderEpoch={}",
+                    partition.topicPartition(),
+                    tier.endOffset(),
+                    log.view().logEndOffset(),
+                    term.leaderId(),
+                    term.leaderEpoch());
+            keepAcknowledged(term, tier.endOffset());
+            log.truncateFullyAndStartAt(tier.endOffset(), producers);
             afterCut();
         });
     }

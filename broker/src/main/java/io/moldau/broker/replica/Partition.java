@@ -14,6 +14,7 @@ import io.moldau.log.append.Rejection;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +64,8 @@ public final class Partition {
             Replication replication,
             ReplicaMetrics metrics,
             RefusedProducers withoutReplica,
-            ReplicationThrottle balanceThrottle) {}
+            ReplicationThrottle balanceThrottle,
+            AtomicReference<RemoteLog> remote) {}
 
     private static final PartitionWatcher[] NO_WATCHERS = {};
 
@@ -93,6 +97,11 @@ public final class Partition {
     private volatile Leadership leadership = Leadership.unknown();
 
     private volatile boolean retired;
+
+    /// The election that waits until the log agrees with the tier. Written inside the mailbox.
+    volatile @Nullable PartitionRegistration deferredElection;
+
+    final AtomicBoolean restartingAtTier = new AtomicBoolean();
 
     /// Owned by the mailbox: the most that `min.insync.replicas` can ask for.
     private int countedReplicas = Integer.MAX_VALUE;
@@ -158,8 +167,27 @@ public final class Partition {
         return role.leaderId();
     }
 
+    /// Of the whole log, with its tier.
     public long logStartOffset() {
-        return log.view().logStartOffset();
+        long local = log.view().logStartOffset();
+        TierSettings tiered = settings.tier();
+        if (!tiered.enabled()) {
+            return local;
+        }
+        TierPointer tier = tiered.pointer(topicPartition().partition());
+        return tier.hasRecords() ? tier.startOffset() : Math.max(local, tier.startOffset());
+    }
+
+    public PartitionTier tier() {
+        return new PartitionTier(this);
+    }
+
+    /// Closes the active segment unless it is empty or the mailbox stays busy. Waits for the disk.
+    public void rollSegment() {
+        whilePaused(() -> {
+            log.roll();
+            return true;
+        });
     }
 
     public long logEndOffset() {
@@ -200,47 +228,64 @@ public final class Partition {
 
     /// This node leads in the registration's leader epoch.
     void becomeLeader(PartitionRegistration registration, TopicSettings topicSettings) {
+        mailbox.submit(() -> lead(registration, topicSettings));
+    }
+
+    void resumeElection() {
         mailbox.submit(() -> {
-            if (registration.leaderEpoch() < role.leaderEpoch()) {
+            PartitionRegistration elected = deferredElection;
+            if (elected != null) {
+                lead(elected, settings);
+            }
+        });
+    }
+
+    /// Inside the mailbox.
+    private void lead(PartitionRegistration registration, TopicSettings topicSettings) {
+        if (registration.leaderEpoch() < role.leaderEpoch()) {
+            return;
+        }
+        settings = topicSettings;
+        countedReplicas = registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
+        flushes.flushIfDue();
+        long now = services.time().nanoseconds();
+        if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
+                && epoch == registration.leaderEpoch()) {
+            raise(state.onRegistration(
+                    registration.partitionEpoch(), registration.replicas(), registration.isr(), now));
+            raise(state.onMinInsyncReplicas(minInsyncReplicas()));
+            raise(state.onDurable(flushes.durableEnd()));
+            isr.proposeExpansion(state);
+        } else {
+            if (topicSettings.tier().enabled() && tier().conflicts()) {
+                follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
+                deferredElection = registration;
                 return;
             }
-            settings = topicSettings;
-            countedReplicas =
-                    registration.placed().countedReplicas(registration.replicas(), registration.addingReplicas());
-            flushes.flushIfDue();
-            long now = services.time().nanoseconds();
-            if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)
-                    && epoch == registration.leaderEpoch()) {
-                raise(state.onRegistration(
-                        registration.partitionEpoch(), registration.replicas(), registration.isr(), now));
-                raise(state.onMinInsyncReplicas(minInsyncReplicas()));
-                raise(state.onDurable(flushes.durableEnd()));
-                isr.proposeExpansion(state);
-            } else {
-                followerAppends.beginLeading();
-                log.beginEpoch(registration.leaderEpoch());
-                var state = new LeaderState(
-                        services.localId(),
-                        registration.leaderEpoch(),
-                        registration.partitionEpoch(),
-                        registration.replicas(),
-                        registration.isr(),
-                        minInsyncReplicas(),
-                        log.view().logEndOffset(),
-                        flushes.durableEnd(),
-                        highWatermark,
-                        now);
-                if (leadership.hasEnded()) {
-                    leadership = new Leadership(registration.leaderEpoch());
-                }
-                role = new Role.Leader(state, registration.leaderEpoch(), services.localId());
-                raise(state.highWatermark());
+            deferredElection = null;
+            followerAppends.beginLeading();
+            log.beginEpoch(registration.leaderEpoch());
+            var state = new LeaderState(
+                    services.localId(),
+                    registration.leaderEpoch(),
+                    registration.partitionEpoch(),
+                    registration.replicas(),
+                    registration.isr(),
+                    minInsyncReplicas(),
+                    log.view().logEndOffset(),
+                    flushes.durableEnd(),
+                    highWatermark,
+                    now);
+            if (leadership.hasEnded()) {
+                leadership = new Leadership(registration.leaderEpoch());
             }
-            flushes.forceIfWanted();
-            changed(0);
-            completeWaits();
-            completeLowWaits();
-        });
+            role = new Role.Leader(state, registration.leaderEpoch(), services.localId());
+            raise(state.highWatermark());
+        }
+        flushes.forceIfWanted();
+        changed(0);
+        completeWaits();
+        completeLowWaits();
     }
 
     private int minInsyncReplicas() {
@@ -274,6 +319,7 @@ public final class Partition {
 
     /// Inside the mailbox.
     private void follow(int leaderEpoch, int leader, Errors reason) {
+        deferredElection = null;
         followerAppends.beginFollowing(leaderEpoch, leader);
         role = new Role.Follower(leaderEpoch, leader);
         if (!leadership.hasEnded()) {
@@ -286,8 +332,13 @@ public final class Partition {
 
     void updateSettings(TopicSettings topicSettings) {
         mailbox.submit(() -> {
+            long start = logStartOffset();
             settings = topicSettings;
             log.updateConfig(topicSettings.log());
+            if (logStartOffset() != start) {
+                changed(0);
+                completeLowWaits();
+            }
             if (role instanceof Role.Leader(LeaderState state, int epoch, int leader)) {
                 raise(state.onMinInsyncReplicas(minInsyncReplicas()), true);
                 raise(state.onDurable(flushes.durableEnd()), true);
@@ -580,6 +631,12 @@ public final class Partition {
             throw new ApiException(
                     Errors.OFFSET_OUT_OF_RANGE,
                     "offset " + offset + " of " + topicPartition() + " is above its high watermark " + committed);
+        }
+        if (settings.tier().enabled()) {
+            if (to > logStartOffset()) {
+                tier().deleteBefore(leaderEpoch, to);
+            }
+            return to;
         }
         try {
             if (to > log.view().logStartOffset()) {

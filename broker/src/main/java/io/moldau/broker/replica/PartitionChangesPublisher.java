@@ -79,6 +79,14 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
         if (delta.base().isRecoveryUnfinished() != image.isRecoveryUnfinished()) {
             image.topics().topics().forEach(topic -> topics.add(topic.name()));
         }
+        if (delta.tiersChanged()) {
+            image.tiers().topics().forEach((id, pointers) -> {
+                TopicImage topic = image.topics().topic(id);
+                if (topic != null && !pointers.equals(delta.base().tiers().pointers(id))) {
+                    topics.add(topic.name());
+                }
+            });
+        }
         for (ConfigResource resource : delta.configsDelta().changedResources()) {
             switch (resource.type()) {
                 case TOPIC -> {

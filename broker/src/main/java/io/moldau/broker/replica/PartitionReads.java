@@ -97,6 +97,10 @@ final class PartitionReads {
             return new PartitionRead.Failed(refused, now.leaderId(), now.leaderEpoch());
         }
         try {
+            if (partition.settings().tier().enabled() && partition.tier().hasMovedFor(fetch)) {
+                return new PartitionRead.Failed(
+                        Errors.OFFSET_MOVED_TO_TIERED_STORAGE, now.leaderId(), now.leaderEpoch());
+            }
             PartitionRead parted = checkPosition(fetch.offset(), fetch.lastFetchedEpoch(), log.view());
             if (parted != null) {
                 return parted;
@@ -131,7 +135,7 @@ final class PartitionReads {
             return new PartitionRead.Data(
                     committed,
                     view.lastStableOffset(committed),
-                    view.logStartOffset(),
+                    partition.logStartOffset(),
                     view.logEndOffset(),
                     RecordParts.EMPTY,
                     null);
@@ -145,21 +149,21 @@ final class PartitionReads {
 
     /// Null if a reader that has everything below `offset`, the last of it of `lastFetchedEpoch`, can go on here.
     private @Nullable PartitionRead checkPosition(long offset, int lastFetchedEpoch, LogView view) {
-        if (offset < view.logStartOffset()) {
-            return new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
+        if (offset < partition.logStartOffset()) {
+            return new PartitionRead.OutOfRange(partition.logStartOffset(), view.logEndOffset());
         }
-        if (lastFetchedEpoch >= 0) {
+        if (lastFetchedEpoch >= 0 && offset >= view.localLogStartOffset()) {
             OffsetAndEpoch end = log.endOffsetForEpoch(lastFetchedEpoch);
             if (end.offset() < 0 || end.leaderEpoch() < 0) {
-                return new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
+                return new PartitionRead.OutOfRange(partition.logStartOffset(), view.logEndOffset());
             }
             if (end.leaderEpoch() < lastFetchedEpoch || end.offset() < offset) {
                 return new PartitionRead.Diverging(
-                        end.leaderEpoch(), end.offset(), partition.highWatermark(), view.logStartOffset());
+                        end.leaderEpoch(), end.offset(), partition.highWatermark(), partition.logStartOffset());
             }
         }
         return offset > view.logEndOffset()
-                ? new PartitionRead.OutOfRange(view.logStartOffset(), view.logEndOffset())
+                ? new PartitionRead.OutOfRange(partition.logStartOffset(), view.logEndOffset())
                 : null;
     }
 
@@ -179,14 +183,22 @@ final class PartitionReads {
             records = readRecords(offset, maxBytes, upTo, atLeastOne);
             if (records == null) {
                 LogView later = log.view();
-                return new PartitionRead.OutOfRange(later.logStartOffset(), later.logEndOffset());
+                if (offset >= partition.logStartOffset() && offset < later.localLogStartOffset()) {
+                    return isolation == FetchIsolation.LOG_END
+                            ? new PartitionRead.Failed(
+                                    Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
+                                    partition.leaderId(),
+                                    partition.leaderEpoch())
+                            : partition.tier().read(offset, maxBytes, atLeastOne, isolation);
+                }
+                return new PartitionRead.OutOfRange(partition.logStartOffset(), later.logEndOffset());
             }
         }
         List<AbortedTransaction> aborted = null;
         if (isolation == FetchIsolation.LAST_STABLE_OFFSET) {
             aborted = records.sizeInBytes() == 0 ? List.of() : abortedIn(records, offset, upTo);
         }
-        return new PartitionRead.Data(committed, stable, view.logStartOffset(), upTo, records, aborted);
+        return new PartitionRead.Data(committed, stable, partition.logStartOffset(), upTo, records, aborted);
     }
 
     private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {

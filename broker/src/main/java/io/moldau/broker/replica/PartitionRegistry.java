@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +122,8 @@ public final class PartitionRegistry implements AutoCloseable {
                 metrics,
                 new RefusedProducers(),
                 // Short samples, so that a copy is spread over each second.
-                new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)));
+                new ReplicationThrottle(time::nanoseconds, 50, TimeUnit.MILLISECONDS.toNanos(100)),
+                new AtomicReference<>());
         this.removals = new LogRemovals(Runnable::run, faults);
         logs.onOffline(this::directoryFailed);
     }
@@ -130,6 +132,11 @@ public final class PartitionRegistry implements AutoCloseable {
     /// To be called before any metadata is published.
     public void removeLogsOn(Executor background) {
         removals = new LogRemovals(background, services.faults());
+    }
+
+    /// To be called before any metadata is published.
+    public void readTierFrom(RemoteLog remote) {
+        services.remote().set(remote);
     }
 
     /// Limits what is fetched for replicas that the balancer is adding.

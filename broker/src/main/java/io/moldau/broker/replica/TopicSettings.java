@@ -13,7 +13,30 @@ public record TopicSettings(
         int minInsyncReplicas,
         Durability durability,
         ThrottledReplicas throttledLeaders,
-        ThrottledReplicas throttledFollowers) {
+        ThrottledReplicas throttledFollowers,
+        TierSettings tier) {
+
+    /// Not tiered.
+    public TopicSettings(
+            LogConfig log,
+            int minInsyncReplicas,
+            Durability durability,
+            ThrottledReplicas throttledLeaders,
+            ThrottledReplicas throttledFollowers) {
+        this(log, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, TierSettings.OFF);
+    }
+
+    /// The log of a tiered topic has no retention of its own: only what is committed to the tier may leave it.
+    public TopicSettings with(TierSettings tiered) {
+        LogConfig own = tiered.enabled()
+                ? log.toBuilder()
+                        .retentionMs(-1)
+                        .retentionBytes(-1)
+                        .storageBudgetBytes(-1)
+                        .build()
+                : log;
+        return new TopicSettings(own, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tiered);
+    }
 
     /// Nothing is throttled.
     public TopicSettings(LogConfig log, int minInsyncReplicas, Durability durability) {
@@ -35,6 +58,7 @@ public record TopicSettings(
                 .minCompactionLagMs(Long.MAX_VALUE)
                 .maxCompactionLagMs(Long.MAX_VALUE)
                 .build();
-        return new TopicSettings(kept, minInsyncReplicas, durability, throttledLeaders, throttledFollowers);
+        return new TopicSettings(
+                kept, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tier.keepingEverything());
     }
 }

@@ -21,7 +21,7 @@ final class StartOffsets {
             case ShareGroupSettings.OffsetReset.ByDuration by -> {
                 long end = partition.highWatermark();
                 TimestampAndOffset found = partition
-                        .log()
+                        .tier()
                         .offsetForTimestamp(Math.max(0, nowMs - TimeUnit.MILLISECONDS.convert(by.age())), end);
                 yield found == null ? end : found.offset();
             }

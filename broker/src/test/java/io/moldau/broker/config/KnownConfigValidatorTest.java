@@ -33,7 +33,8 @@ class KnownConfigValidatorTest {
         assertRefused(topic, "retention.mss", "1", Errors.INVALID_CONFIG, "nearest valid name is retention.ms");
         assertRefused(topic, "retention.ms", "x", Errors.INVALID_CONFIG, "fits the type LONG");
         assertRefused(topic, "segment.bytes", "1", Errors.INVALID_CONFIG, "at least 1048576");
-        assertRefused(topic, "remote.storage.enable", "true", Errors.INVALID_CONFIG, "Tiered storage");
+        assertRefused(
+                topic, "remote.storage.enable", "true", Errors.INVALID_CONFIG, "remote.log.storage.system.enable");
         assertFine(topic, "remote.storage.enable", "false");
         assertRefused(topic, "max.compaction.lag.ms", "0", Errors.INVALID_CONFIG, "at least 1");
         assertThat(validator.validate(topic, Map.of("min.compaction.lag.ms", "10", "max.compaction.lag.ms", "5")))

@@ -15,6 +15,7 @@ import io.moldau.metadata.controller.op.AssignReplicasToDirs;
 import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.controller.op.CommitTier;
 import io.moldau.metadata.controller.op.CreateAcls;
 import io.moldau.metadata.controller.op.CreatePartitions;
 import io.moldau.metadata.controller.op.CreateTopics;
@@ -145,6 +146,7 @@ public final class ControllerOperations {
                     BalanceCalls.DRAIN_STATUS,
                     AclOperation.DESCRIBE,
                     p -> p.balance().drainStatus()),
+            row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
 

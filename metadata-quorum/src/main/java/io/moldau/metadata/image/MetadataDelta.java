@@ -38,6 +38,7 @@ public final class MetadataDelta {
     private ClientQuotasImage quotas;
     private PVector<MetadataRecord> openTransaction;
     private MetadataHistory history;
+    private TiersImage tiers;
     private TrashImage trash;
     private final Set<Uuid> touchedTrash = new LinkedHashSet<>();
 
@@ -52,6 +53,7 @@ public final class MetadataDelta {
         this.quotas = base.quotas();
         this.openTransaction = base.openTransaction();
         this.history = base.history();
+        this.tiers = base.tiers();
         this.trash = base.trash();
     }
 
@@ -69,6 +71,7 @@ public final class MetadataDelta {
         delta.quotas = target.quotas();
         delta.openTransaction = target.openTransaction();
         delta.history = target.history();
+        delta.tiers = target.tiers();
         delta.trash = target.trash();
         delta.touchedTrash.addAll(base.trash().byId().keySet());
         delta.touchedTrash.addAll(target.trash().byId().keySet());
@@ -158,6 +161,9 @@ public final class MetadataDelta {
                         security.withoutToken(record.getRemoveDelegationToken().getTokenId());
             case COUNTERS ->
                 cluster = cluster.withLastBrokerEpoch(record.getCounters().getLastBrokerEpoch());
+            case PARTITION_TIER -> tiers = tiers.with(record.getPartitionTier());
+            case TIER_STORE -> tiers = tiers.with(record.getTierStore());
+            case REMOVED_TIER -> tiers = tiers.with(record.getRemovedTier());
             case RECOVERY -> history = history.with(record.getRecovery());
             case NO_OP -> history = history.with(record.getNoOp());
             case BEGIN_TRANSACTION -> openTransaction = openTransaction.plus(record);
@@ -194,6 +200,7 @@ public final class MetadataDelta {
             dropConfigs(topics.remove(id).name());
         }
         trash = trash.removed(id);
+        tiers = tiers.without(id);
         history = history.withDeletedTopic(id);
     }
 
@@ -252,13 +259,19 @@ public final class MetadataDelta {
                 quotas,
                 openTransaction,
                 history,
-                trash);
+                trash,
+                tiers);
     }
 
     /// Whether this leads from the metadata of a lost quorum to that of a recovered one. What the new image
     /// lacks was then not deleted, but may have been lost.
     public boolean crossesRecovery() {
         return !base.isEmpty() && !base.cluster().incarnation().equals(cluster.incarnation());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new image.
+    public boolean tiersChanged() {
+        return base.tiers() != tiers;
     }
 
     public boolean featuresChanged() {

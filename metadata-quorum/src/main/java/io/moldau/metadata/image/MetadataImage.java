@@ -21,7 +21,8 @@ public record MetadataImage(
         ClientQuotasImage quotas,
         PVector<MetadataRecord> openTransaction,
         MetadataHistory history,
-        TrashImage trash) {
+        TrashImage trash,
+        TiersImage tiers) {
 
     public static final MetadataImage EMPTY = new MetadataImage(
             MetadataProvenance.EMPTY,
@@ -56,7 +57,8 @@ public record MetadataImage(
                 quotas,
                 openTransaction,
                 MetadataHistory.EMPTY,
-                TrashImage.EMPTY);
+                TrashImage.EMPTY,
+                TiersImage.EMPTY);
     }
 
     public long offset() {
@@ -86,7 +88,8 @@ public record MetadataImage(
                 quotas,
                 openTransaction,
                 history,
-                trash);
+                trash,
+                tiers);
     }
 
     /// The same without these partitions, which exist. Their topics stay.
@@ -106,7 +109,8 @@ public record MetadataImage(
                 quotas,
                 openTransaction,
                 history,
-                trash);
+                trash,
+                tiers);
     }
 
     /// Whether the other image holds the same metadata, wherever it stands in the log and whatever its history.
@@ -126,6 +130,7 @@ public record MetadataImage(
                 quotas,
                 openTransaction,
                 MetadataHistory.EMPTY,
-                trash);
+                trash,
+                tiers);
     }
 }

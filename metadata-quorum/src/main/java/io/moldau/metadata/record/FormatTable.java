@@ -233,7 +233,20 @@ final class FormatTable {
             row(LEVEL_3, "UndeleteTopicResponse", "leaderless_partitions shrunk_partitions"),
             row(LEVEL_3, "PurgeTopicsRequest", "topic_ids"),
             row(LEVEL_3, "PurgeTopicsResponse", "purged"),
-            row(LEVEL_3, "ReclaimTrashRequest", "broker_id topic_ids seen"));
+            row(LEVEL_3, "ReclaimTrashRequest", "broker_id topic_ids seen"),
+            // Level 3: tiered storage
+            row(LEVEL_3, "MetadataRecord", "partition_tier tier_store removed_tier"),
+            row(
+                    LEVEL_3,
+                    "PartitionTierRecord",
+                    "topic_id partition_id generation start_offset end_offset end_epoch bytes manifest"),
+            row(LEVEL_3, "TierStoreRecord", "store_id"),
+            row(LEVEL_3, "RemovedTierRecord", "topic_id purged"),
+            row(
+                    LEVEL_3,
+                    "CommitTierRequest",
+                    "broker_id broker_epoch leader_epoch store pointer start purged_topic seen"),
+            row(LEVEL_3, "CommitTierResponse", ""));
 
     private FormatTable() {}
 

@@ -50,8 +50,9 @@ public final class RandomRecords {
     public List<MetadataRecord> next(MetadataImage image) {
         List<TopicImage> topics = new ArrayList<>(image.topics().topics());
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
-        return switch (random.nextInt(17)) {
+        return switch (random.nextInt(18)) {
             case 0, 1 -> newTopic(image);
+            case 17 -> topics.isEmpty() ? List.of() : List.of(tier(pick(topics)));
             case 2 -> topics.isEmpty() ? List.of() : delete(image, pick(topics));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
             case 7 -> List.of(config());
@@ -74,6 +75,13 @@ public final class RandomRecords {
                         .setLevel(random.nextInt(3))
                         .build()));
         };
+    }
+
+    private MetadataRecord tier(TopicImage topic) {
+        var pointer = new TierPointer(random.nextInt(9), 0, random.nextInt(99), 1, 7, "manifest");
+        return MetadataRecord.newBuilder()
+                .setPartitionTier(pointer.toRecord(topic.id(), 0))
+                .build();
     }
 
     private MetadataRecord acl(MetadataImage image) {

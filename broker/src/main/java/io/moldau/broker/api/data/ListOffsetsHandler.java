@@ -12,6 +12,7 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.message.ListOffsetsRequestData;
 import io.moldau.wire.message.ListOffsetsRequestData.ListOffsetsPartition;
 import io.moldau.wire.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -161,15 +162,22 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
             return new TimestampAndOffset(UNKNOWN, end, partition.leaderEpoch());
         }
         if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
-            long start = view.logStartOffset();
+            long start = Math.max(partition.logStartOffset(), timestamp == EARLIEST ? 0 : view.localLogStartOffset());
             return new TimestampAndOffset(UNKNOWN, start, partition.log().epochForOffset(start));
         }
         if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
-            return NOT_FOUND; // nothing is in remote storage
+            TierPointer tier = partition.tier().pointer();
+            if (!tier.hasRecords()) {
+                return NOT_FOUND;
+            }
+            return timestamp == LATEST_TIERED
+                    ? new TimestampAndOffset(UNKNOWN, tier.endOffset() - 1, tier.endEpoch())
+                    : new TimestampAndOffset(
+                            UNKNOWN, tier.endOffset(), partition.log().epochForOffset(tier.endOffset()));
         }
         TimestampAndOffset found = timestamp == MAX_TIMESTAMP
-                ? partition.log().maxTimestamp()
-                : partition.log().offsetForTimestamp(timestamp, end);
+                ? partition.tier().maxTimestamp()
+                : partition.tier().offsetForTimestamp(timestamp, end);
         if (found != null && found.offset() < end) {
             return found;
         }

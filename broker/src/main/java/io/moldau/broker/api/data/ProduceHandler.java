@@ -416,13 +416,13 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 case AppendOutcome.Appended it -> {
                     answer.setBaseOffset(it.baseOffset())
                             .setLogAppendTimeMs(it.logAppendTimeMs())
-                            .setLogStartOffset(it.logStartOffset());
+                            .setLogStartOffset(partition.logStartOffset());
                     acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
                 case AppendOutcome.Duplicate it -> {
                     answer.setBaseOffset(it.baseOffset())
                             .setLogAppendTimeMs(it.logAppendTimeMs())
-                            .setLogStartOffset(it.logStartOffset());
+                            .setLogStartOffset(partition.logStartOffset());
                     acknowledge(partition, leaderEpoch, it.lastOffset(), answer);
                 }
                 case AppendOutcome.Unverified it -> {

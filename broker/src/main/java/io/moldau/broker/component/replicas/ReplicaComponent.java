@@ -13,6 +13,7 @@ import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.QuotaKeys;
 import io.moldau.broker.config.ReplicationKeys;
+import io.moldau.broker.config.TieredTopics;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.HungUpBrokers;
@@ -174,6 +175,7 @@ public final class ReplicaComponent implements Component {
 
     public TopicSettings topicSettings(MetadataImage image, String topic) {
         TopicSettings settings = node.settings().topic(node.resolver(), topic, image.configs());
+        settings = settings.with(TieredTopics.settings(node.resolver(), image, topic, settings.log()));
         return image.isRecoveryUnfinished() ? settings.keepingEverything() : settings;
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.replica.fetch;
 
 import io.moldau.broker.replica.FollowerOutcome;
+import io.moldau.common.Errors;
 import io.moldau.common.OffsetAndEpoch;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ record FetcherState(
 
         /// Throw everything away and begin there.
         record StartAgainAt(long offset) implements Effect {}
+
+        /// Throw everything away and begin at the end of the tier.
+        record StartAtTier() implements Effect {}
     }
 
     /// @param effect null if the log is left alone
@@ -81,6 +85,9 @@ record FetcherState(
                 logStartOffset < 0
                         ? new Step(backedOff(backOff, nowNanos), null)
                         : new Step(in(Phase.APPLYING), new Effect.StartAgainAt(logStartOffset));
+            case LeaderAnswer.Failed failed
+            when failed.error() == Errors.OFFSET_MOVED_TO_TIERED_STORAGE ->
+                new Step(in(Phase.APPLYING), new Effect.StartAtTier());
             case LeaderAnswer.Failed failed ->
                 new Step(
                         switch (failed.error()) {

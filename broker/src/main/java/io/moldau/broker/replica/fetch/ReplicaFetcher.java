@@ -648,6 +648,10 @@ final class ReplicaFetcher {
                         .execute(() -> it.partition.truncateAsFollower(
                                 it.term, offset, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
             }
+            case Effect.StartAtTier() ->
+                it.partition
+                        .tier()
+                        .startAtEnd(it.term, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome)));
             case Effect.StartAgainAt(long offset) ->
                 it.partition
                         .diskThreads()

@@ -258,6 +258,8 @@ public final class AlterConfigs {
             throw error.get().exception();
         }
         checkMinIsr(image, resource, current, wanted);
+        CommitTier.checkLevel(image, wanted);
+        CommitTier.checkSwitchOff(current, wanted);
         checkBalanceSettings(image, resource, wanted);
         wanted.forEach((key, value) -> {
             if (!value.equals(current.get(key))) {

@@ -130,6 +130,7 @@ public final class CreateTopics {
         if (configError.isPresent()) {
             throw configError.get().exception();
         }
+        CommitTier.checkLevel(image, overrides);
         quota.take(partitions.size());
 
         Uuid id = newId(image);

@@ -135,6 +135,7 @@ public final class ImageWriter {
                     .build()));
         }
         security(image.security(), to);
+        image.tiers().records(to);
         image.quotas()
                 .quotas()
                 .forEach((entity, quotas) -> quotas.forEach(

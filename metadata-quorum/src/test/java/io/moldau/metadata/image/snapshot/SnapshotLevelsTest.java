@@ -71,7 +71,8 @@ class SnapshotLevelsTest {
                 base.quotas(),
                 base.openTransaction().plus(level(MoldauVersion.LATEST.level() + 1)),
                 base.history(),
-                base.trash());
+                base.trash(),
+                base.tiers());
         var out = new ByteArrayOutputStream();
         ImageWriter.write(newer, 5, 1, out);
         assertThatThrownBy(() -> ImageReader.read(new ByteArrayInputStream(out.toByteArray())))

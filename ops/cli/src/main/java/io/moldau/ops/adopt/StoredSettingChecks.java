@@ -35,7 +35,7 @@ final class StoredSettingChecks {
                 } else if (name.equals("remote.storage.enable") && Boolean.parseBoolean(value.strip())) {
                     findings.block(
                             "tiered_storage",
-                            "The " + subject(resource) + " uses tiered storage, which Moldau lacks.",
+                            "The " + subject(resource) + " uses tiered storage, whose remote data Moldau cannot read.",
                             "Copy the topic to one without tiered storage and delete it, or use MirrorMaker 2.");
                 } else {
                     kept.put(name, value);

@@ -36,6 +36,8 @@ public enum Hazard {
     BROKER_LISTENER_UNREACHABLE(false),
     /// The metadata holds a setting whose value this node cannot read.
     UNREADABLE_SETTING(false),
+    /// The broker cannot read the marker of the cluster's tiered storage.
+    TIER_STORE_UNUSABLE(false),
     /// The quorum was recovered, and no operator has finished the recovery.
     RECOVERY_UNFINISHED(false),
     /// This controller's log belongs to a quorum that a recovery has replaced.

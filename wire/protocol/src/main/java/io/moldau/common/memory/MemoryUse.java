@@ -22,6 +22,8 @@ public enum MemoryUse {
     DECODED_NODE_REQUESTS(Area.HEAP, 2),
     DECOMPRESSION(Area.HEAP, 8),
     TIME_LOOKUPS(Area.HEAP, 1),
+    /// Manifests, indexes and chunks that were downloaded from tiered storage.
+    TIER_CACHE(Area.HEAP, 6),
     /// Frames of clients, from their first byte until they are handled.
     REQUESTS(Area.DIRECT, 25),
     /// Frames of other nodes, which must get through while clients wait.

@@ -1,0 +1,168 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replica.Partition.FollowerFetch;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.AbortedTransaction;
+import io.moldau.log.LogView;
+import io.moldau.log.TimestampAndOffset;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes one log of a replica's segments and its partition's tier. Has no state; any thread.
+public record PartitionTier(Partition partition) {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
+
+    public TierPointer pointer() {
+        return partition.settings().tier().pointer(partition.topicPartition().partition());
+    }
+
+    private RemoteLog remote() {
+        RemoteLog remote = partition.services.remote().get();
+        if (remote == null) {
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    partition.topicPartition() + " is tiered, and this broker has no moldau.store.url.");
+        }
+        return remote;
+    }
+
+    /// A download has ended.
+    public void wakeReaders() {
+        partition.changed(0);
+    }
+
+    /// A read below the local log start offset. It is empty while the records are downloaded.
+    PartitionRead read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
+        long committed = partition.highWatermark();
+        LogView view = partition.log().view();
+        long stable = view.lastStableOffset(committed);
+        RemoteLog.Batches found = remote().read(partition, pointer(), offset, maxBytes, atLeastOne);
+        boolean onlyCommitted = isolation == FetchIsolation.LAST_STABLE_OFFSET;
+        List<AbortedTransaction> aborted = found == null ? List.of() : found.aborted();
+        return new PartitionRead.Data(
+                committed,
+                stable,
+                partition.logStartOffset(),
+                onlyCommitted ? stable : committed,
+                found == null
+                        ? RecordParts.EMPTY
+                        : new RecordParts(
+                                List.of(found.records()), found.records().sizeInBytes()),
+                onlyCommitted ? aborted : null);
+    }
+
+    /// Whether the follower must start again at the tier's end: it needs records that are only there, or its last epoch
+    /// is older than the local segments, which therefore cannot show where it diverges.
+    boolean hasMovedFor(FollowerFetch fetch) {
+        TierPointer tier = pointer();
+        if (!tier.hasRecords() || fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
+            return false;
+        }
+        long localStart = partition.log().view().localLogStartOffset();
+        if (fetch.offset() < Math.max(localStart, tier.startOffset())) {
+            return true;
+        }
+        boolean atEnd = fetch.offset() == tier.endOffset() && fetch.lastFetchedEpoch() == tier.endEpoch();
+        return fetch.lastFetchedEpoch() >= 0
+                && !atEnd
+                && localStart > tier.startOffset()
+                && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
+    }
+
+    /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.
+    public boolean conflicts() {
+        TierPointer tier = pointer();
+        LogView view = partition.log().view();
+        return tier.hasRecords()
+                && view.localLogStartOffset() < tier.endOffset()
+                && (view.logEndOffset() < tier.endOffset()
+                        || partition.log().epochForOffset(tier.endOffset() - 1) != tier.endEpoch());
+    }
+
+    /// Replaces a follower's log by an empty one at the tier's end.
+    public void startAtEnd(FollowerTerm term, FollowerCallback callback) {
+        TierPointer tier = pointer();
+        LogView view = partition.log().view();
+        RemoteLog remote = partition.services.remote().get();
+        if (remote == null
+                || !tier.hasRecords()
+                || (view.logEndOffset() == tier.endOffset() && view.sizeInBytes() == 0)) {
+            callback.done(new FollowerOutcome.Failed(
+                    Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
+                    "this broker has no store, or does not know the tier's end yet"));
+            return;
+        }
+        var _ = remote.producersAtEnd(partition, tier)
+                .whenCompleteAsync(
+                        (producers, failure) -> {
+                            if (failure != null) {
+                                callback.done(new FollowerOutcome.Failed(
+                                        Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(failure.getMessage())));
+                            } else {
+                                partition.followerAppends.startAtTier(term, tier, producers, callback);
+                            }
+                        },
+                        partition.diskThreads());
+    }
+
+    /// An elected replica that [#conflicts] leads once it has started again at the tier's end. Call until it does.
+    public void resumeElection() {
+        PartitionRegistration elected = partition.deferredElection;
+        if (elected == null || !partition.restartingAtTier.compareAndSet(false, true)) {
+            return;
+        }
+        startAtEnd(new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
+            if (outcome instanceof FollowerOutcome.Failed failed) {
+                LOG.warn(
+                        "An elected replica cannot start at the tier's end partition={}: {}",
+                        partition.topicPartition(),
+                        failed.message());
+            }
+            partition.resumeElection();
+            partition.restartingAtTier.set(false);
+        });
+    }
+
+    /// Commits the new log start offset. A failure shows as a low watermark that does not rise.
+    void deleteBefore(int leaderEpoch, long offset) {
+        var _ = remote().deleteBefore(partition, leaderEpoch, offset).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.warn(
+                        "The log start offset was not committed partition={} offset={}: {}",
+                        partition.topicPartition(),
+                        offset,
+                        failure.toString());
+            }
+        });
+    }
+
+    /// The first record whose time is at or after `timestamp`. Waits for the disk and the store.
+    public @Nullable TimestampAndOffset offsetForTimestamp(long timestamp, long upToOffset) {
+        // The local log comes first: what leaves it meanwhile is in the tier that is read afterwards.
+        TimestampAndOffset local = partition.log().offsetForTimestamp(timestamp, upToOffset);
+        TierPointer tier = pointer();
+        TimestampAndOffset remote =
+                isNeeded(tier) ? remote().find(partition, tier, timestamp, tier.startOffset()) : null;
+        return remote != null && remote.offset() < upToOffset ? remote : local;
+    }
+
+    /// The first record with the greatest timestamp. Waits for the disk and the store.
+    public @Nullable TimestampAndOffset maxTimestamp() {
+        TimestampAndOffset local = partition.log().maxTimestamp();
+        TierPointer tier = pointer();
+        long greatest = isNeeded(tier) ? remote().maxTimestamp(partition, tier) : -1;
+        TimestampAndOffset remote = greatest < 0 || (local != null && local.timestamp() > greatest)
+                ? null
+                : remote().find(partition, tier, greatest, tier.startOffset());
+        return remote != null ? remote : local;
+    }
+
+    private boolean isNeeded(TierPointer tier) {
+        return tier.hasRecords() && tier.startOffset() < partition.log().view().localLogStartOffset();
+    }
+}

@@ -1,0 +1,35 @@
+package io.moldau.broker.replica;
+
+import io.moldau.log.AbortedTransaction;
+import io.moldau.log.TimestampAndOffset;
+/// The part of the logs that lies in the object store, as partitions see it. Thread-safe. A fault of the store is an
+/// [ApiException] with KAFKA_STORAGE_ERROR.
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.wire.protocol.BufferRecords;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+public interface RemoteLog {
+    /// Batches from the one that holds an offset on, and the aborted transactions among them.
+    record Batches(BufferRecords records, List<AbortedTransaction> aborted) {}
+
+    /// Never waits.
+    ///
+    /// @return null while they are downloaded; the partition's watchers hear of the end of that
+    @Nullable
+    Batches read(Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne);
+
+    /// The first uploaded record from `fromOffset` on whose time is at or after `timestamp`. Waits for the store.
+    @Nullable
+    TimestampAndOffset find(Partition partition, TierPointer tier, long timestamp, long fromOffset);
+
+    /// The greatest timestamp of the uploaded records, -1 if there is none. Waits for the store.
+    long maxTimestamp(Partition partition, TierPointer tier);
+
+    /// Asks the controller to move the log start offset.
+    CompletableFuture<?> deleteBefore(Partition partition, int leaderEpoch, long offset);
+
+    /// Downloads the producer snapshot at the tier's end; it is empty if the leader had none.
+    CompletableFuture<byte[]> producersAtEnd(Partition partition, TierPointer tier);
+}

@@ -1,0 +1,233 @@
+package io.moldau.broker.tier;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.TierSettings;
+import io.moldau.broker.tier.TierManifest.Garbage;
+import io.moldau.broker.tier.TierManifest.Piece;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.piece.SegmentPiece;
+import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.message.CommitTierRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the leader of one partition does for its tier in one leader epoch: uploads, retention and the deletion of
+/// objects. Owned by [TierTask].
+final class TierLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final NodeContext node;
+    private final TierStore tiers;
+    private final Partition partition;
+    final int leaderEpoch;
+    private final long deleteDelayMs;
+
+    /// A commit that has not shown in the metadata yet. It is sent again until the generation moves, so that a
+    /// controller's outage costs no second upload.
+    private @Nullable TierPointer proposed;
+    private CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
+    private TierManifest manifest = TierManifest.EMPTY;
+    private String manifestName = "";
+    /// Garbage from before this time has been deleted.
+    private long collectedBeforeMs = Long.MIN_VALUE;
+    private long nextSweepMs;
+
+    TierLeader(NodeContext node, TierStore tiers, Partition partition, int leaderEpoch, long deleteDelayMs) {
+        this.node = node;
+        this.tiers = tiers;
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.deleteDelayMs = deleteDelayMs;
+    }
+
+    /// @return whether more work follows soon
+    boolean step(TierSettings settings, MetadataImage image) throws StoreException, IOException {
+        if (!commit.isDone()) {
+            return true;
+        }
+        if (commit.isCompletedExceptionally()) {
+            LOG.info(
+                    "A tier commit failed partition={}: {}",
+                    partition.topicPartition(),
+                    String.valueOf(commit.exceptionNow()));
+            commit = CompletableFuture.completedFuture(null);
+            return false;
+        }
+        TierPointer tier = settings.pointers().get(partition.topicPartition().partition());
+        if (tier == null) {
+            // The pointer precedes the first object, so that the topic's deletion finds all objects.
+            commit = tiers.commitStart(partition, leaderEpoch, partition.logStartOffset());
+            return false;
+        }
+        if (proposed != null && proposed.generation() > tier.generation()) {
+            send(proposed);
+            return false;
+        }
+        proposed = null;
+        if (!tier.manifest().equals(manifestName)) {
+            manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
+            manifestName = tier.manifest();
+        }
+        long nowMs = node.time().milliseconds();
+        if (!image.isRecoveryUnfinished()) {
+            collect(tier, image, nowMs);
+        }
+        if (!settings.enabled()) {
+            return settings.deleting() && !manifest.pieces().isEmpty() && propose(tier, tier.endOffset(), null, image);
+        }
+        try (SegmentSet log = partition.log().pinSegments()) {
+            return log != null && advance(settings, tier, log, image, nowMs);
+        }
+    }
+
+    private boolean advance(TierSettings settings, TierPointer tier, SegmentSet log, MetadataImage image, long nowMs)
+            throws StoreException, IOException {
+        long from = tier.hasRecords() ? tier.endOffset() : Math.max(tier.startOffset(), log.localLogStartOffset());
+        long start = tier.hasRecords() ? tier.startOffset() : from;
+        var all = new ArrayList<RetentionPolicy.Segment>(manifest.pieces()
+                .subList(manifest.pieceFor(start), manifest.pieces().size()));
+        all.addAll(LocalSegments.after(log, from));
+        start = Math.max(start, LocalSegments.expiredBelow(settings.total(), all, log.lastStableOffset(), nowMs));
+        from = Math.max(from, start);
+        if (from < log.localLogStartOffset()) {
+            throw new IOException(
+                    "offsets " + from + " to " + (log.localLogStartOffset() - 1)
+                            + " are neither local nor in the tier that the metadata knows. Move the leadership to a replica that has them, or give them up with DeleteRecords");
+        }
+        int last = log.segments().size() - 1;
+        int index = 0;
+        while (index < last && log.endOf(index) <= from) {
+            index++;
+        }
+        if (settings.copying() && index < last && log.endOf(index) <= log.lastStableOffset()) {
+            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES);
+            String name = freshName(tier, image);
+            Pieces.put(tiers.objects(), tiers.prefix(partition) + name, piece.records(), piece.index());
+            tiers.uploadedBytes.add(piece.index().size());
+            if (partition.log().hasChangedSince(log)) {
+                return true;
+            }
+            long end = piece.index().endOffset();
+            var uploaded = new Piece(
+                    name,
+                    end,
+                    (int) piece.index().size(),
+                    piece.index().maxTimestamp(),
+                    log.segments().get(index).lastModifiedMs());
+            return propose(
+                    tier, start, new Uploaded(uploaded, log.leaderEpochs().epochForOffset(end - 1)), image);
+        }
+        if (manifest.pieceFor(start) > 0) {
+            return propose(tier, start, null, image);
+        }
+        if (start > tier.startOffset()) {
+            commit = tiers.commitStart(partition, leaderEpoch, start);
+        }
+        return false;
+    }
+
+    private record Uploaded(Piece piece, int endEpoch) {}
+
+    /// Writes the next manifest, without the pieces below `start`, and commits it.
+    private boolean propose(TierPointer tier, long start, @Nullable Uploaded uploaded, MetadataImage image)
+            throws StoreException {
+        long nowMs = node.time().milliseconds();
+        int dropped = manifest.pieceFor(start);
+        var pieces = new ArrayList<>(
+                manifest.pieces().subList(dropped, manifest.pieces().size()));
+        var garbage = new ArrayList<>(manifest.garbage());
+        garbage.removeIf(it -> it.sinceMs() < collectedBeforeMs);
+        long sinceMs = Math.max(nowMs, collectedBeforeMs);
+        for (Piece piece : manifest.pieces().subList(0, dropped)) {
+            Pieces.keys(piece.name()).forEach(name -> garbage.add(new Garbage(name, sinceMs)));
+        }
+        if (!tier.manifest().isEmpty()) {
+            garbage.add(new Garbage(tier.manifest(), sinceMs));
+        }
+        if (uploaded != null) {
+            pieces.add(uploaded.piece());
+        }
+        var next = new TierManifest(pieces, garbage);
+        String name = freshName(tier, image) + ".manifest";
+        next.put(tiers.objects(), tiers.prefix(partition) + name);
+        send(new TierPointer(
+                tier.generation() + 1,
+                start,
+                uploaded == null ? tier.endOffset() : uploaded.piece().endOffset(),
+                uploaded == null ? tier.endEpoch() : uploaded.endEpoch(),
+                next.bytes(),
+                name));
+        return true;
+    }
+
+    private void send(TierPointer pointer) {
+        proposed = pointer;
+        commit = tiers.commit(CommitTierRequest.newBuilder()
+                .setLeaderEpoch(leaderEpoch)
+                .setPointer(pointer.toRecord(
+                        partition.topicId(), partition.topicPartition().partition())));
+    }
+
+    private String freshName(TierPointer tier, MetadataImage image) {
+        return TierNames.fresh(
+                image.cluster().incarnation(),
+                leaderEpoch,
+                tier.generation() + 1,
+                node.platform().random());
+    }
+
+    /// Deletes the garbage whose delay is over, and now and then what failed uploads and deposed leaders left.
+    private void collect(TierPointer tier, MetadataImage image, long nowMs) throws StoreException {
+        String prefix = tiers.prefix(partition);
+        long beforeMs = Math.max(collectedBeforeMs, nowMs - deleteDelayMs);
+        var keys = new ArrayList<String>();
+        for (Garbage it : manifest.garbage()) {
+            if (it.sinceMs() >= collectedBeforeMs && it.sinceMs() < beforeMs) {
+                keys.add(prefix + it.name());
+            }
+        }
+        boolean sweeps = nowMs >= nextSweepMs;
+        if (sweeps) {
+            var needed = new HashSet<>(Set.of(tier.manifest()));
+            manifest.pieces().forEach(piece -> needed.addAll(Pieces.keys(piece.name())));
+            manifest.garbage().stream()
+                    .filter(it -> it.sinceMs() >= collectedBeforeMs)
+                    .forEach(it -> needed.add(it.name()));
+            Predicate<String> orphan = key -> !needed.contains(key.substring(prefix.length()))
+                    && TierNames.isAbandoned(
+                            key.substring(prefix.length()),
+                            image.cluster().incarnation(),
+                            leaderEpoch,
+                            tier.generation());
+            tiers.objects().forEach(prefix, entry -> {
+                if (orphan.test(entry.key())) {
+                    keys.add(entry.key());
+                }
+            });
+            tiers.objects().abortUploads(prefix, orphan);
+        }
+        for (int i = 0; i < keys.size(); i += ObjectStore.MAX_KEYS) {
+            tiers.objects().delete(keys.subList(i, Math.min(keys.size(), i + ObjectStore.MAX_KEYS)));
+        }
+        if (!keys.isEmpty()) {
+            collectedBeforeMs = beforeMs;
+        }
+        if (sweeps) {
+            nextSweepMs = nowMs + deleteDelayMs;
+        }
+    }
+}

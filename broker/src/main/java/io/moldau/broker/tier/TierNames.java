@@ -1,0 +1,54 @@
+package io.moldau.broker.tier;
+
+import io.moldau.common.Uuid;
+/// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
+/// twice.
+import io.moldau.metadata.partition.EpochGenerations;
+import java.util.HexFormat;
+import java.util.random.RandomGenerator;
+
+public final class TierNames {
+    private TierNames() {}
+
+    static String marker(Uuid storeId) {
+        return hex(storeId) + "/marker";
+    }
+
+    static String topic(Uuid storeId, Uuid topicId) {
+        return hex(storeId) + "/" + hex(topicId) + "/";
+    }
+
+    public static String partition(Uuid storeId, Uuid topicId, int partition) {
+        return topic(storeId, topicId) + partition + "/";
+    }
+
+    /// @param generation that of the manifest which is to name it first
+    static String fresh(Uuid incarnation, int leaderEpoch, long generation, RandomGenerator random) {
+        return tag(incarnation) + "-" + leaderEpoch + "-" + generation + "-"
+                + HexFormat.of().toHexDigits(random.nextLong());
+    }
+
+    /// Whether no commit can ever name an object that the manifest of `generation` lacks. Objects from before a
+    /// recovery
+    /// or a restore of the metadata never qualify: a manifest that this metadata does not know may need them.
+    static boolean isAbandoned(String name, Uuid incarnation, int leaderEpoch, long generation) {
+        String[] parts = name.split("-", -1);
+        if (parts.length != 4
+                || !parts[0].equals(tag(incarnation))
+                || !parts[1].matches("\\d{1,9}")
+                || !parts[2].matches("\\d{1,18}")) {
+            return false;
+        }
+        int epoch = Integer.parseInt(parts[1]);
+        return !EpochGenerations.differ(epoch, leaderEpoch)
+                && (epoch < leaderEpoch || (epoch == leaderEpoch && Long.parseLong(parts[2]) <= generation));
+    }
+
+    private static String tag(Uuid id) {
+        return HexFormat.of().toHexDigits(id.leastSignificantBits());
+    }
+
+    private static String hex(Uuid id) {
+        return HexFormat.of().toHexDigits(id.mostSignificantBits()) + tag(id);
+    }
+}

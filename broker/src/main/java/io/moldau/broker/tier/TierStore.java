@@ -1,0 +1,77 @@
+package io.moldau.broker.tier;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.Uuid;
+/// The cluster's object store and its pointers in the quorum, as one broker reaches them. Thread-safe.
+import io.moldau.log.store.ObjectFormat;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.controller.op.CommitTier;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.message.CommitTierRequest;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.TierStoreRecord;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+
+public final class TierStore {
+    private static final ObjectFormat MARKER = new ObjectFormat("store marker", 0x4D54_534D, 1, 1024);
+
+    final LongAdder uploadedBytes = new LongAdder();
+    final LongAdder downloadedBytes = new LongAdder();
+    final LongAdder readErrors = new LongAdder();
+    private final NodeContext node;
+    private final ObjectStore objects;
+    private final LongSupplier brokerEpoch;
+
+    public TierStore(NodeContext node, ObjectStore objects, LongSupplier brokerEpoch) {
+        this.node = node;
+        this.objects = objects;
+        this.brokerEpoch = brokerEpoch;
+    }
+
+    ObjectStore objects() {
+        return objects;
+    }
+
+    String prefix(Partition partition) {
+        return TierNames.partition(
+                node.image().tiers().storeId(),
+                partition.topicId(),
+                partition.topicPartition().partition());
+    }
+
+    /// Writes a marker and proposes its id. No broker writes the marker of a committed id, so only the store that was
+    /// there first has it.
+    CompletableFuture<?> found(Uuid id) throws StoreException {
+        MARKER.put(objects, TierNames.marker(id), new byte[0]);
+        return commit(CommitTierRequest.newBuilder()
+                .setStore(TierStoreRecord.newBuilder().setStoreId(MetadataRecords.id(id))));
+    }
+
+    /// Throws unless this broker reaches the store that the cluster uses.
+    void checkMarker(Uuid storeId) throws StoreException {
+        MARKER.get(objects, TierNames.marker(storeId));
+    }
+
+    CompletableFuture<?> commitStart(Partition partition, int leaderEpoch, long offset) {
+        return commit(CommitTierRequest.newBuilder()
+                .setLeaderEpoch(leaderEpoch)
+                .setStart(TierPointer.NONE
+                        .startingAt(offset)
+                        .toRecord(
+                                partition.topicId(), partition.topicPartition().partition())));
+    }
+
+    CompletableFuture<?> commit(CommitTierRequest.Builder request) {
+        return node.platform()
+                .controller()
+                .call(
+                        CommitTier.CALL,
+                        request.setBrokerId(node.nodeId())
+                                .setBrokerEpoch(brokerEpoch.getAsLong())
+                                .build());
+    }
+}

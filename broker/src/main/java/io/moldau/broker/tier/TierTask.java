@@ -1,0 +1,225 @@
+package io.moldau.broker.tier;
+
+import io.moldau.broker.component.MetricValues;
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.TieredStorageKeys;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.TierSettings;
+import io.moldau.broker.task.Task;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.Uuid;
+/// The background work of tiered storage on a broker. A round checks the store's marker and then visits each tiered
+/// replica, one in each step.
+import io.moldau.common.hazard.Hazard;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.StorageException;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.message.CommitTierRequest;
+import io.moldau.metadata.record.MetadataRecords;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+public final class TierTask implements Task {
+    private static final Logger LOG = LoggerFactory.getLogger(TierTask.class);
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final NodeContext node;
+    private final TierStore tiers;
+    private final PartitionRegistry partitions;
+    private final long intervalNanos;
+    private final long deleteDelayMs;
+    private final Deque<Partition> round = new ArrayDeque<>();
+    private final Map<Partition, TierLeader> leaders = new LinkedHashMap<>();
+    private final LongAdder errors = new LongAdder();
+    private @Nullable Uuid proposedStoreId;
+    private boolean busy;
+
+    public TierTask(NodeContext node, TierStore tiers, PartitionRegistry partitions) {
+        this.node = node;
+        this.tiers = tiers;
+        this.partitions = partitions;
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
+        this.deleteDelayMs = node.config().get(TieredStorageKeys.DELETE_DELAY_MS);
+    }
+
+    @Override
+    public long step(Pace pace) {
+        Partition partition = round.poll();
+        try {
+            if (partition == null) {
+                busy = false;
+                beginRound();
+            } else if (!partition.isRetired()) {
+                visit(partition);
+            }
+        } catch (StoreException | IOException | ApiException | StorageException e) {
+            errors.increment();
+            LOG.warn(
+                    "Tiered storage work failed and will be retried partition={}: {}",
+                    partition == null ? "none" : partition.topicPartition(),
+                    e.getMessage());
+        }
+        return !round.isEmpty() ? 0 : busy ? Math.min(BUSY_NANOS, intervalNanos) : intervalNanos;
+    }
+
+    private void beginRound() throws StoreException {
+        MetadataImage image = node.image();
+        leaders.keySet().removeIf(it -> it.isRetired() || !it.isLeader());
+        List<Partition> tiered = partitions.onlinePartitions().stream()
+                .filter(it -> it.settings().tier().enabled()
+                        || !it.settings().tier().pointers().isEmpty())
+                .toList();
+        if (tiered.isEmpty() && image.tiers().removed().isEmpty()) {
+            node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
+            return;
+        }
+        Uuid storeId = image.tiers().storeId();
+        if (storeId.equals(Uuid.ZERO)) {
+            proposedStoreId =
+                    proposedStoreId == null ? Uuid.random(node.platform().random()) : proposedStoreId;
+            logFailure(tiers.found(proposedStoreId));
+            return;
+        }
+        try {
+            tiers.checkMarker(storeId);
+        } catch (StoreException e) {
+            node.hazards()
+                    .raise(
+                            Hazard.TIER_STORE_UNUSABLE,
+                            "",
+                            "This broker cannot read the marker of the cluster's tiered storage in "
+                                    + tiers.objects().location() + " (" + e.kind()
+                                    + "), so it uploads nothing and keeps its local segments."
+                                    + " Check that moldau.store.url names the same mounted, reachable store on all brokers.");
+            throw e;
+        }
+        node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
+        round.addAll(tiered);
+        if (proposedStoreId != null && !proposedStoreId.equals(storeId)) {
+            tiers.objects().delete(List.of(TierNames.marker(proposedStoreId)));
+        }
+        proposedStoreId = null;
+        if (!image.isRecoveryUnfinished() && isPurger(image)) {
+            for (Uuid topicId : image.tiers().removed()) {
+                purge(storeId, topicId);
+            }
+        }
+    }
+
+    private boolean isPurger(MetadataImage image) {
+        return image.cluster().brokers().stream()
+                        .filter(it -> !it.fenced())
+                        .mapToInt(BrokerRegistration::id)
+                        .min()
+                        .orElse(-1)
+                == node.nodeId();
+    }
+
+    /// Deletes one page of a deleted topic's objects.
+    private void purge(Uuid storeId, Uuid topicId) throws StoreException {
+        String prefix = TierNames.topic(storeId, topicId);
+        List<String> keys = tiers.objects().list(prefix, "", ObjectStore.MAX_KEYS).stream()
+                .map(ObjectStore.Entry::key)
+                .toList();
+        if (keys.isEmpty()) {
+            tiers.objects().abortUploads(prefix, _ -> true);
+            logFailure(tiers.commit(CommitTierRequest.newBuilder().setPurgedTopic(MetadataRecords.id(topicId))));
+        } else {
+            tiers.objects().delete(keys);
+            busy |= keys.size() == ObjectStore.MAX_KEYS;
+        }
+    }
+
+    private static void logFailure(CompletableFuture<?> commit) {
+        var _ = commit.whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.info("A tier commit failed and will be retried: {}", failure.toString());
+            }
+        });
+    }
+
+    private void visit(Partition partition) throws StoreException, IOException {
+        partition.tier().resumeElection();
+        // The epoch comes first: settings that are read later have every pointer of earlier leaders.
+        int epoch = partition.leaderEpoch();
+        boolean leads = partition.checkLeader(epoch) == Errors.NONE;
+        TierSettings settings = partition.settings().tier();
+        if (settings.enabled()) {
+            releaseLocal(partition, settings, leads);
+        }
+        if (leads) {
+            TierLeader leader = leaders.get(partition);
+            if (leader == null || leader.leaderEpoch != epoch) {
+                leader = new TierLeader(node, tiers, partition, epoch, deleteDelayMs);
+                leaders.put(partition, leader);
+            }
+            busy |= leader.step(settings, node.image());
+        }
+    }
+
+    /// Moves the local log start over segments that are committed to the tier and beyond local retention. The log's own
+    /// retention then deletes them.
+    private void releaseLocal(Partition partition, TierSettings settings, boolean leads) throws IOException {
+        TierPointer tier = settings.pointer(partition.topicPartition().partition());
+        long nowMs = node.time().milliseconds();
+        try (SegmentSet log = partition.log().pinSegments()) {
+            if (log == null || partition.tier().conflicts()) {
+                return;
+            }
+            var segments = LocalSegments.after(log, log.localLogStartOffset());
+            long uploaded = Math.min(tier.endOffset(), log.lastStableOffset());
+            long start = Math.max(
+                    LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs),
+                    Math.min(tier.startOffset(), partition.highWatermark()));
+            if (start > log.localLogStartOffset()) {
+                partition.log().advanceLogStartOffset(start);
+            }
+            // Only closed segments are uploaded or deleted.
+            boolean expired = LocalSegments.expiredBelow(settings.local(), segments, log.lastStableOffset(), nowMs)
+                    == log.logEndOffset();
+            if ((expired || start >= log.logEndOffset()) && (leads || start >= log.logEndOffset())) {
+                partition.rollSegment();
+            }
+        }
+    }
+
+    /// Any thread.
+    public void report(MetricValues metrics) {
+        long bytes = 0;
+        long lag = 0;
+        for (Partition partition : partitions.onlinePartitions()) {
+            if (partition.settings().tier().enabled() && partition.isLeader()) {
+                TierPointer tier = partition.tier().pointer();
+                bytes += tier.bytes();
+                if (partition.settings().tier().copying()) {
+                    lag += Math.max(
+                            0,
+                            partition.log().view().activeSegmentBaseOffset()
+                                    - Math.max(tier.endOffset(), partition.logStartOffset()));
+                }
+            }
+        }
+        metrics.add("moldau_tier_bytes", (double) bytes);
+        metrics.add("moldau_tier_upload_lag_records", (double) lag);
+        metrics.add("moldau_tier_uploaded_bytes_total", tiers.uploadedBytes.doubleValue());
+        metrics.add("moldau_tier_downloaded_bytes_total", tiers.downloadedBytes.doubleValue());
+        metrics.add("moldau_tier_task_errors_total", errors.doubleValue());
+        metrics.add("moldau_tier_read_errors_total", tiers.readErrors.doubleValue());
+    }
+}

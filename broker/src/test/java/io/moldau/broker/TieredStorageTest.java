@@ -1,0 +1,247 @@
+package io.moldau.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.hazard.Hazard;
+import io.moldau.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tiered storage on nodes of this process, as Kafka's clients see it.
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+class TieredStorageTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final String PADDING = "x".repeat(50_000);
+
+    @TempDir
+    Path directory;
+
+    private TestCluster cluster;
+    private Admin admin;
+    private final List<String> all = new ArrayList<>();
+    private final List<String> committed = new ArrayList<>();
+    private final long firstMs = System.currentTimeMillis() - 60_000;
+
+    private void start(int nodes, List<Integer> replicas) throws Exception {
+        Files.createDirectories(store());
+        cluster = TestCluster.combined(directory, nodes);
+        for (int id = 1; id <= nodes; id++) {
+            cluster.set(id, "remote.log.storage.system.enable", "true")
+                    .set(id, "moldau.store.url", "file:" + store())
+                    .set(id, "remote.log.manager.task.interval.ms", "100")
+                    .set(id, "moldau.tier.delete.delay.ms", "500")
+                    .set(id, "transaction.state.log.num.partitions", "1")
+                    .set(id, "share.coordinator.state.topic.num.partitions", "1");
+        }
+        cluster.start();
+        admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+        admin.createTopics(List.of(new NewTopic("orders", Map.of(0, replicas))
+                        .configs(Map.of(
+                                "remote.storage.enable",
+                                "true",
+                                "segment.bytes",
+                                "1048576",
+                                "local.retention.bytes",
+                                "1"))))
+                .all()
+                .get();
+    }
+
+    @AfterEach
+    void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @Test
+    void clientsAndNewReplicasSeeOneLog() throws Exception {
+        start(3, List.of(1));
+        write(12);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 80);
+        assertThat(offset(OffsetSpec.earliest())).isZero();
+        assertThat(offset(OffsetSpec.latestTiered())).isGreaterThanOrEqualTo(80);
+        assertThat(offset(OffsetSpec.forTimestamp(firstMs + 5))).isEqualTo(5);
+        assertReplay();
+
+        reassign(2, 3);
+        await("local deletion on the new leader", () -> offset(OffsetSpec.earliestLocal()) > 80);
+        assertThat(bytesIn(directory.resolve("node-2/orders-0"))).isLessThan(2 << 20);
+        write(6);
+        await("uploads of the new leader", () -> offset(OffsetSpec.earliestLocal()) > 150);
+        assertReplay();
+
+        var deleted = admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(100)));
+        assertThat(deleted.lowWatermarks().values().iterator().next().get().lowWatermark())
+                .isEqualTo(100);
+        assertThat(offset(OffsetSpec.earliest())).isEqualTo(100);
+        await("deletion of the pieces", () -> bytesIn(store()) < 5_500_000);
+        assertThat(read("read_uncommitted")).isEqualTo(all.subList(91, all.size()));
+
+        admin.deleteTopics(List.of("orders")).all().get();
+        await("only the marker is left", () -> bytesIn(store()) < 100);
+    }
+
+    @Test
+    void aMissingStoreCostsNothingAndRetentionCoversBothParts() throws Exception {
+        start(1, List.of(1));
+        write(6);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        Path unmounted = Files.move(store(), directory.resolve("unmounted"));
+        await("the hazard", () -> cluster.hazards(1).count(Hazard.TIER_STORE_UNUSABLE) == 1);
+        long local = offset(OffsetSpec.earliestLocal());
+        write(6);
+        assertThat(offset(OffsetSpec.earliestLocal())).isEqualTo(local);
+        Files.move(unmounted, store());
+        await("uploads resume", () -> offset(OffsetSpec.earliestLocal()) > 90);
+        cluster.stop(1);
+        cluster.start();
+        assertReplay();
+
+        alter(new ConfigResource(ConfigResource.Type.GROUP, "queue"), "share.auto.offset.reset", "earliest");
+        try (var queue = new KafkaShareConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "queue"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            queue.subscribe(List.of("orders"));
+            var keys = new ArrayList<String>();
+            await("the share group's records", () -> {
+                queue.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+                return keys.size() >= all.size();
+            });
+            assertThat(keys).containsExactlyInAnyOrderElementsOf(all);
+        }
+
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        alter(topic, "retention.bytes", "3000000");
+        await("retention", () -> offset(OffsetSpec.earliest()) > 30);
+        assertThat(read("read_uncommitted")).hasSizeBetween(59, 82);
+        assertThatThrownBy(() -> alter(topic, "remote.storage.enable", "false"))
+                .hasMessageContaining("remote.log.delete.on.disable");
+        assertThatThrownBy(() -> alter(topic, "cleanup.policy", "compact")).hasMessageContaining("cannot be tiered");
+        alter(topic, "remote.log.delete.on.disable", "true");
+        alter(topic, "remote.storage.enable", "false");
+        await("deletion of the tier", () -> bytesIn(store()) < 10_000);
+        assertThat(offset(OffsetSpec.earliest())).isEqualTo(offset(OffsetSpec.earliestLocal()));
+    }
+
+    private Path store() {
+        return directory.resolve("store");
+    }
+
+    /// Transactions of ten records and a marker; every third is aborted.
+    private void write(int transactions) {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "writer"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            for (int t = 0; t < transactions; t++) {
+                producer.beginTransaction();
+                for (int i = 0; i < 10; i++) {
+                    producer.send(new ProducerRecord<>("orders", 0, firstMs + all.size(), "k" + all.size(), PADDING));
+                    all.add("k" + all.size());
+                }
+                producer.flush();
+                if (t % 3 == 1) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                    committed.addAll(all.subList(all.size() - 10, all.size()));
+                }
+            }
+        }
+    }
+
+    private void assertReplay() throws Exception {
+        assertThat(read("read_uncommitted")).isEqualTo(all);
+        assertThat(read("read_committed")).isEqualTo(committed);
+    }
+
+    private List<String> read(String isolation) throws Exception {
+        long end = all.size() / 10 * 11L;
+        var keys = new ArrayList<String>();
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        cluster.bootstrapServers(),
+                        "isolation.level",
+                        isolation,
+                        "auto.offset.reset",
+                        "none"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(ORDERS));
+            consumer.seekToBeginning(List.of(ORDERS));
+            await("the replay", () -> {
+                for (var record : consumer.poll(Duration.ofMillis(100))) {
+                    assertThat(record.value()).isEqualTo(PADDING);
+                    keys.add(record.key());
+                }
+                return consumer.position(ORDERS) >= end;
+            });
+        }
+        return keys;
+    }
+
+    private void reassign(Integer... replicas) throws Exception {
+        admin.alterPartitionReassignments(Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(replicas)))))
+                .all()
+                .get();
+        await(
+                "the reassignment",
+                () -> admin.listPartitionReassignments().reassignments().get().isEmpty());
+    }
+
+    private void alter(ConfigResource resource, String key, String value) throws Exception {
+        admin.incrementalAlterConfigs(Map.of(
+                        resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+    }
+
+    private long offset(OffsetSpec spec) throws Exception {
+        return admin.listOffsets(Map.of(ORDERS, spec))
+                .partitionResult(ORDERS)
+                .get(10, TimeUnit.SECONDS)
+                .offset();
+    }
+
+    /// Files that are deleted meanwhile count as empty.
+    private static long bytesIn(Path path) {
+        var files = path.toFile().listFiles();
+        return files == null
+                ? path.toFile().length()
+                : Arrays.stream(files).mapToLong(file -> bytesIn(file.toPath())).sum();
+    }
+
+    private static void await(String what, Callable<Boolean> condition) throws Exception {
+        Await.until(what, Duration.ofSeconds(30), condition::call);
+    }
+}

@@ -1,0 +1,65 @@
+package io.moldau.log.piece;
+
+import io.moldau.log.piece.PieceIndex.Aborted;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.store.ObjectContent;
+import io.moldau.log.store.StoreException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The rest of one closed segment, ready for upload. Valid while its [SegmentSet] is open.
+public record SegmentPiece(ObjectContent records, PieceIndex index) {
+    /// Reads and verifies the segment at `index` from the batch that holds `offset` on. The segment must end at or
+    /// below
+    /// the last stable offset, so that all its transactions are decided.
+    public static SegmentPiece of(SegmentSet log, int index, long offset, int chunkBytes)
+            throws IOException, StoreException {
+        LogSegment segment = log.segments().get(index);
+        int size = log.sizeOf(index);
+        int found = segment.positionOf(offset, size, ByteBuffer.allocate(4096));
+        int start = found < 0 ? size : found;
+        var records = new ObjectContent() {
+            @Override
+            public long size() {
+                return size - start;
+            }
+
+            @Override
+            public void read(long position, ByteBuffer target) throws IOException {
+                int wanted = target.remaining();
+                if (segment.file().read(target, start + position) < wanted) {
+                    throw new EOFException("'" + segment.path() + "' was truncated during its upload");
+                }
+            }
+        };
+        long end = log.endOf(index);
+        var chunks = Pieces.scan(records, segment.baseOffset(), end, chunkBytes);
+        byte[] producers = log.producerSnapshotBefore(index + 1);
+        var snapshot =
+                ByteBuffer.wrap(producers != null && ProducerSnapshot.isIntact(producers) ? producers : new byte[0]);
+        return new SegmentPiece(
+                records, new PieceIndex(offset, end, chunks, aborted(log, index, offset, end), snapshot));
+    }
+
+    private static List<Aborted> aborted(SegmentSet log, int first, long offset, long end) throws IOException {
+        var found = new ArrayList<Aborted>();
+        for (LogSegment segment : log.segments().subList(first, log.segments().size())) {
+            var entries = segment.transactionIndex().cursor(offset);
+            for (var entry = entries.next(); entry != null; entry = entries.next()) {
+                if (entry.firstOffset() < end) {
+                    found.add(new Aborted(entry.producerId(), entry.firstOffset(), entry.lastOffset()));
+                }
+                // Whatever ended later began at or after this entry's last stable offset.
+                if (entry.lastStableOffset() >= end) {
+                    return found;
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,110 @@
+package io.moldau.metadata.controller.op;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
+import io.moldau.common.Uuid;
+/// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
+import io.moldau.metadata.controller.ControllerResult;
+import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.message.CommitTierRequest;
+import io.moldau.metadata.message.CommitTierResponse;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionTierRecord;
+import io.moldau.metadata.record.RemovedTierRecord;
+import java.util.List;
+import java.util.Map;
+
+public final class CommitTier {
+    public static final NodeCall<CommitTierRequest, CommitTierResponse> CALL = new NodeCall<>(
+            "commitTier",
+            20_050,
+            NodeCall.Lane.PARTITIONS,
+            CommitTierRequest.getDefaultInstance(),
+            CommitTierResponse.getDefaultInstance(),
+            CommitTierRequest::getSeen,
+            (request, seen) -> request.toBuilder().setSeen(seen).build());
+
+    private CommitTier() {}
+
+    public static ControllerResult<CommitTierResponse> plan(MetadataImage image, CommitTierRequest request) {
+        BrokerEpochs.check(image, request.getBrokerId(), request.getBrokerEpoch());
+        var record = MetadataRecord.newBuilder();
+        switch (request.getChangeCase()) {
+            case STORE -> {
+                if (!image.tiers().storeId().equals(Uuid.ZERO)) {
+                    return ControllerResult.answer(CommitTierResponse.getDefaultInstance());
+                }
+                record.setTierStore(request.getStore());
+            }
+            case POINTER -> {
+                PartitionTierRecord next = request.getPointer();
+                TierPointer current = ledBySender(image, request, next);
+                if (next.getGeneration() != current.generation() + 1) {
+                    throw new ApiException(
+                            Errors.INVALID_UPDATE_VERSION,
+                            "The tier has generation " + current.generation() + ", which " + next.getGeneration()
+                                    + " does not follow.");
+                }
+                record.setPartitionTier(
+                        next.toBuilder().setStartOffset(Math.max(current.startOffset(), next.getStartOffset())));
+            }
+            case START -> {
+                PartitionTierRecord start = request.getStart();
+                record.setPartitionTier(ledBySender(image, request, start)
+                        .startingAt(start.getStartOffset())
+                        .toRecord(MetadataRecords.uuid(start.getTopicId()), start.getPartitionId()));
+            }
+            case PURGED_TOPIC ->
+                record.setRemovedTier(RemovedTierRecord.newBuilder()
+                        .setTopicId(request.getPurgedTopic())
+                        .setPurged(true));
+            case CHANGE_NOT_SET -> throw new ApiException(Errors.INVALID_REQUEST, "The request names no change.");
+        }
+        return ControllerResult.atomic(List.of(record.build()), CommitTierResponse.getDefaultInstance());
+    }
+
+    private static TierPointer ledBySender(MetadataImage image, CommitTierRequest request, PartitionTierRecord of) {
+        Uuid topicId = MetadataRecords.uuid(of.getTopicId());
+        PartitionRegistration partition = image.topics().partition(topicId, of.getPartitionId());
+        if (partition == null) {
+            throw new ApiException(Errors.UNKNOWN_TOPIC_ID);
+        }
+        if (partition.leader() != request.getBrokerId() || partition.leaderEpoch() != request.getLeaderEpoch()) {
+            throw new ApiException(
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    "Broker " + request.getBrokerId() + " does not lead in epoch " + partition.leaderEpoch() + ".");
+        }
+        return image.tiers().pointers(topicId).getOrDefault(of.getPartitionId(), TierPointer.NONE);
+    }
+
+    /// Refuses tiering for a topic while some node may be unable to read it.
+    static void checkLevel(MetadataImage image, Map<String, String> overrides) {
+        if (Boolean.parseBoolean(
+                        overrides.getOrDefault("remote.storage.enable", "").strip())
+                && !image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3)) {
+            throw new ApiException(
+                    Errors.INVALID_CONFIG,
+                    "remote.storage.enable needs level 3 of moldau.version. Upgrade all nodes, then run 'moldau upgrade finalize'.");
+        }
+    }
+
+    /// KIP-950: switching tiering off deletes records, so it must be asked for.
+    static void checkSwitchOff(Map<String, String> current, Map<String, String> wanted) {
+        if (isOn(current, "remote.storage.enable")
+                && !isOn(wanted, "remote.storage.enable")
+                && !isOn(wanted, "remote.log.delete.on.disable")) {
+            throw new ApiException(
+                    Errors.INVALID_CONFIG,
+                    "Switching remote.storage.enable off deletes the records in the store. Set remote.log.delete.on.disable=true with it, or keep them readable with remote.log.copy.disable=true.");
+        }
+    }
+
+    private static boolean isOn(Map<String, String> overrides, String key) {
+        return Boolean.parseBoolean(overrides.getOrDefault(key, "").strip());
+    }
+}
