@@ -1,6 +1,7 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.controller.StoreCheck;
+import io.moldau.broker.backup.CutService;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
@@ -12,6 +13,7 @@ import io.moldau.broker.component.Publishers.Phase;
 ///
 /// Public for the simulator; no API.
 import io.moldau.broker.component.admin.AdminComponent;
+import io.moldau.broker.component.backup.BackupComponent;
 import io.moldau.broker.component.coordinators.CoordinatorBase;
 import io.moldau.broker.component.coordinators.GroupComponent;
 import io.moldau.broker.component.coordinators.ShareStateComponent;
@@ -59,6 +61,7 @@ public final class BrokerAssembly {
     private final StorageComponent storage;
     private final ReplicaComponent replicas;
     private final ShareStateComponent shareState;
+    private final BackupComponent backup;
     private final List<Component> components;
     private final NodeView.Broker view;
     private volatile @Nullable MetadataCopy metadataCopy;
@@ -95,6 +98,8 @@ public final class BrokerAssembly {
         var data = new DataComponent(node, replicas.partitions(), coordinators.verification());
         var shareDelivery = new ShareDeliveryComponent(node, data.services(), shareState.state());
 
+        this.backup = new BackupComponent(
+                node, stores.backup(), replicas.partitions(), logs.cleaner(), transactions.log(), epoch);
         this.components = List.of(
                 stores,
                 storage,
@@ -110,6 +115,7 @@ public final class BrokerAssembly {
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(node, stores.tier(), replicas.partitions(), epoch),
+                backup,
                 new MaintenanceComponent(node, logs));
 
         this.view = new NodeView.Broker(
@@ -175,6 +181,11 @@ public final class BrokerAssembly {
     public void start() {
         components.forEach(Component::start);
         registrar().start();
+    }
+
+    /// Serves the requests of the broker that takes a backup.
+    public CutService cuts() {
+        return backup.cuts();
     }
 
     public BrokerRegistrar registrar() {

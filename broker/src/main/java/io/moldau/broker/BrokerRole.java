@@ -7,7 +7,6 @@ import io.moldau.broker.controller.OperatorRequests;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.NodeDirectories;
 import io.moldau.broker.net.NettyServer;
-import io.moldau.broker.request.NodeRequestHandler;
 import io.moldau.broker.request.RequestMetrics;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,7 @@ final class BrokerRole {
                 base.network(),
                 base.loops(),
                 assembly.router(base.routes(requests)),
-                new OperatorRequests(node.platform().controller(), node::image, NodeRequestHandler.NONE),
+                new OperatorRequests(node.platform().controller(), node::image, assembly.cuts()),
                 base.quotas(),
                 node.settings().connectionRates(node.resolver(), node::image, node.background()),
                 requests,

@@ -103,6 +103,14 @@ final class ChangeDescriber {
                         before.cluster().mode(id).describe(),
                         after.cluster().mode(id).describe());
             }
+            case BACKUP -> new Described("backup", null, "requested");
+            case RESTORE ->
+                new Described(
+                        "restore",
+                        before.backups().restore().getPhase().name(),
+                        (record.getRestore().getPhase() + " "
+                                        + record.getRestore().getCut())
+                                .strip());
             case RECOVERY -> new Described("recovery of the quorum", recovery(before), recovery(after));
             case UNREGISTER_BROKER ->
                 new Described("broker " + record.getUnregisterBroker().getBrokerId(), "registered", null);

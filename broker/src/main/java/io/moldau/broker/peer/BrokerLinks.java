@@ -3,6 +3,7 @@ package io.moldau.broker.peer;
 import io.moldau.common.ApiException;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -10,6 +11,7 @@ import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -61,6 +63,16 @@ public final class BrokerLinks implements BrokerConnections, MetadataPublisher, 
                 ? CompletableFuture.failedFuture(
                         new ApiException(Errors.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not available"))
                 : client.send(apiVersion, request, timeoutMs);
+    }
+
+    /// Sends one of the nodes' own requests, as [PeerClient#call] does.
+    public CompletableFuture<ByteBuffer> call(
+            int brokerId, short key, MoldauVersion needed, ByteBuffer body, long timeoutMs) {
+        PeerClient client = client(brokerId, key);
+        return client == null
+                ? CompletableFuture.failedFuture(
+                        new ApiException(Errors.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not available"))
+                : client.call(key, needed, body, timeoutMs);
     }
 
     private synchronized @Nullable PeerClient client(int brokerId, short api) {

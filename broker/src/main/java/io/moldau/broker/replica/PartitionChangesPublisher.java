@@ -76,7 +76,7 @@ public final class PartitionChangesPublisher implements MetadataPublisher {
     /// A change of a broker's own settings may reach every topic that does not override them.
     private Set<String> topicsWithOtherSettings(MetadataDelta delta, MetadataImage image) {
         Set<String> topics = new LinkedHashSet<>();
-        if (delta.base().isRecoveryUnfinished() != image.isRecoveryUnfinished()) {
+        if (delta.base().keepsEverything() != image.keepsEverything()) {
             image.topics().topics().forEach(topic -> topics.add(topic.name()));
         }
         if (delta.tiersChanged()) {

@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,8 @@ public final class LogCleaner {
     private final Set<TopicPartition> inProgress = new HashSet<>();
     private final Map<TopicPartition, Uncleanable> failures = new HashMap<>();
 
+    private volatile BooleanSupplier paused = () -> false;
+
     LogCleaner(LogDirs dirs, Time time, LogMetrics metrics) {
         this.dirs = dirs;
         this.time = time;
@@ -85,6 +88,16 @@ public final class LogCleaner {
         return true;
     }
 
+    /// No compaction starts while the condition holds; those that have started go on.
+    public void pauseWhile(BooleanSupplier condition) {
+        paused = condition;
+    }
+
+    /// Whether segments of any log are being replaced.
+    public synchronized boolean isAtWork() {
+        return !inProgress.isEmpty();
+    }
+
     /// The logs that could not be compacted and are left alone for a while.
     public synchronized Set<TopicPartition> uncleanable() {
         return Set.copyOf(failures.keySet());
@@ -109,6 +122,9 @@ public final class LogCleaner {
     // ---- which
 
     private synchronized @Nullable Choice choose() {
+        if (paused.getAsBoolean()) {
+            return null;
+        }
         long nowMs = time.milliseconds();
         failures.keySet().removeIf(partition -> dirs.get(partition) == null);
         Choice best = null;

@@ -135,7 +135,7 @@ final class Balancer {
 
     /// Nothing moves, not even for a drain: the metadata may be older than the brokers' logs.
     private static boolean isHalted(MetadataImage image) {
-        return image.isRecoveryUnfinished();
+        return image.isRecoveryUnfinished() || image.backups().isRestoring();
     }
 
     private void invalidate() {

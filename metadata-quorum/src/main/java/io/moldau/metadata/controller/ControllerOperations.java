@@ -12,6 +12,7 @@ import io.moldau.metadata.controller.op.AlterPartitionReassignments;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.AlterScramCredentials;
 import io.moldau.metadata.controller.op.AssignReplicasToDirs;
+import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.controller.op.BalanceCalls;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.ChangeBroker;
@@ -27,7 +28,11 @@ import io.moldau.metadata.controller.op.ManualPlacements;
 import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
+import io.moldau.metadata.controller.op.RestoreCalls;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.AdvanceRestoreRequest;
+import io.moldau.metadata.message.AllocateProducerIdsRequest;
+import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.wire.message.AlterClientQuotasRequestData;
@@ -60,6 +65,7 @@ import io.moldau.wire.message.UpdateFeaturesRequestData;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -136,6 +142,12 @@ public final class ControllerOperations {
                     _ -> (image, _, _) -> ControllerResult.of(List.of(), ChangeBroker.describe(image))),
             operator(PermitStop.CALL, AclOperation.ALTER, StopRequests::new),
             operator(AlterRecovery.CALL, AclOperation.ALTER, _ -> plain(new AlterRecovery()::plan)),
+            operator(BackupCalls.STATUS, AclOperation.DESCRIBE, _ -> plain(BackupCalls::status)),
+            operator(BackupCalls.CREATE, AclOperation.ALTER, _ -> plain(BackupCalls::create)),
+            operator(RestoreCalls.START, AclOperation.ALTER, _ -> plain(RestoreCalls::start)),
+            operator(RestoreCalls.FINISH, AclOperation.ALTER, _ -> plain(RestoreCalls::finish)),
+            row(BackupCalls.REPORT, _ -> plain(BackupCalls::report)),
+            row(RestoreCalls.ADVANCE, ControllerOperations::advanceRestore),
             row(RegisterBroker.CALL, p -> p.liveness().registration()),
             row(BrokerHeartbeat.CALL, p -> p.liveness().heartbeat(p.reports())),
             row(SilenceReports.CALL, p -> p.liveness().silence()),
@@ -149,6 +161,14 @@ public final class ControllerOperations {
             row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
+
+    /// They would change the partitions under a restore, or hand out producer ids that the backup holds.
+    private static final Set<Class<?>> NOT_WHILE_RESTORING = Set.of(
+            CreateTopicsRequestData.class,
+            DeleteTopicsRequestData.class,
+            CreatePartitionsRequestData.class,
+            AlterPartitionReassignmentsRequestData.class,
+            AllocateProducerIdsRequest.class);
 
     /// @param call null if the request is not one of the nodes' own
     /// @param operatorRight what an operator needs on the cluster; null if operators do not send the call
@@ -207,10 +227,28 @@ public final class ControllerOperations {
     private @Nullable Named<?, ?> build(Class<?> request) {
         for (Row<?, ?> row : TABLE) {
             if (row.request() == request) {
-                return new Named<>(row.name(), row.build().apply(parts));
+                ControllerOperation<?, ?> operation = row.build().apply(parts);
+                return NOT_WHILE_RESTORING.contains(request)
+                        ? new Named<>(row.name(), notWhileRestoring(operation))
+                        : new Named<>(row.name(), operation);
             }
         }
         return null;
+    }
+
+    private static <Q, R> ControllerOperation<Q, R> notWhileRestoring(ControllerOperation<Q, R> operation) {
+        return (image, context, request) -> {
+            RestoreCalls.refuseWhileRestoring(image);
+            return operation.plan(image, context, request);
+        };
+    }
+
+    private static ControllerOperation<AdvanceRestoreRequest, BackupStatusResponse> advanceRestore(ControllerParts p) {
+        var restore = new RestoreCalls(p.validator(), p.random());
+        return (image, _, request) -> {
+            var result = restore.advance(image, request, p.time().milliseconds());
+            return request.getTopicsCount() > 0 ? p.admission().admit(image, result) : result;
+        };
     }
 
     // ---- Kinds of rows.

@@ -48,7 +48,7 @@ public record ConfigResource(Type type, String name) {
     /// What a record is about.
     ///
     /// @throws InvariantViolation if that is of a type this release does not know
-    static ConfigResource of(ConfigRecord record) {
+    public static ConfigResource of(ConfigRecord record) {
         int type = record.getResourceType();
         Invariant.check(Type.exists(type), () -> "a record configures a resource of type " + type + ", which is none");
         return new ConfigResource(Type.forCode(type), record.getResourceName());

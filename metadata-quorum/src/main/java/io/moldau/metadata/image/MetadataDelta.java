@@ -164,6 +164,7 @@ public final class MetadataDelta {
             case PARTITION_TIER -> tiers = tiers.with(record.getPartitionTier());
             case TIER_STORE -> tiers = tiers.with(record.getTierStore());
             case REMOVED_TIER -> tiers = tiers.with(record.getRemovedTier());
+            case BACKUP, RESTORE -> history = history.with(history.backups().with(record));
             case RECOVERY -> history = history.with(record.getRecovery());
             case NO_OP -> history = history.with(record.getNoOp());
             case BEGIN_TRANSACTION -> openTransaction = openTransaction.plus(record);

@@ -18,12 +18,18 @@ import org.pcollections.TreePVector;
 ///
 /// @param activations the latest times that a controller became active, oldest first
 /// @param deletedTopics the ids of the topics that were deleted last, oldest first
-public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics, MetadataRecovery recovery) {
+public record MetadataHistory(
+        PVector<Activation> activations, PVector<Uuid> deletedTopics, MetadataRecovery recovery, BackupState backups) {
 
     public static final MetadataHistory EMPTY = new MetadataHistory(TreePVector.empty(), TreePVector.empty());
 
     static final int MAX_ACTIVATIONS = 1_000;
     static final int MAX_DELETED_TOPICS = 20_000;
+
+    /// Of a cluster without backups.
+    public MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics, MetadataRecovery recovery) {
+        this(activations, deletedTopics, recovery, BackupState.NONE);
+    }
 
     /// Of a cluster that was never recovered.
     public MetadataHistory(PVector<Activation> activations, PVector<Uuid> deletedTopics) {
@@ -84,15 +90,21 @@ public record MetadataHistory(PVector<Activation> activations, PVector<Uuid> del
         return new MetadataHistory(
                 newest(activations.plusAll(added), MAX_ACTIVATIONS),
                 newest(deletedTopics.plusAll(MetadataRecords.uuids(record.getDeletedTopicsList())), MAX_DELETED_TOPICS),
-                recovery);
+                recovery,
+                backups);
     }
 
     MetadataHistory with(RecoveryRecord record) {
-        return new MetadataHistory(activations, deletedTopics, MetadataRecovery.from(record));
+        return new MetadataHistory(activations, deletedTopics, MetadataRecovery.from(record), backups);
+    }
+
+    MetadataHistory with(BackupState state) {
+        return new MetadataHistory(activations, deletedTopics, recovery, state);
     }
 
     MetadataHistory withDeletedTopic(Uuid topicId) {
-        return new MetadataHistory(activations, newest(deletedTopics.plus(topicId), MAX_DELETED_TOPICS), recovery);
+        return new MetadataHistory(
+                activations, newest(deletedTopics.plus(topicId), MAX_DELETED_TOPICS), recovery, backups);
     }
 
     private static <T> PVector<T> newest(PVector<T> all, int max) {

@@ -76,6 +76,15 @@ public record MetadataImage(
         return history.recovery().unfinished();
     }
 
+    public BackupState backups() {
+        return history.backups();
+    }
+
+    /// Whether retention and compaction are paused, because the settings may not suit the records.
+    public boolean keepsEverything() {
+        return isRecoveryUnfinished() || backups().isRestoreUnfinished();
+    }
+
     public MetadataImage withProvenance(MetadataProvenance newProvenance) {
         return new MetadataImage(
                 newProvenance,

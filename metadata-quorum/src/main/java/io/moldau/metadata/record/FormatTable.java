@@ -246,7 +246,46 @@ final class FormatTable {
                     LEVEL_3,
                     "CommitTierRequest",
                     "broker_id broker_epoch leader_epoch store pointer start purged_topic seen"),
-            row(LEVEL_3, "CommitTierResponse", ""));
+            row(LEVEL_3, "CommitTierResponse", ""),
+            // Level 3: backups
+            row(LEVEL_3, "MetadataRecord", "backup restore"),
+            row(LEVEL_3, "BackupRecord.Run", "broker_id copied_bytes remaining_offsets"),
+            row(LEVEL_3, "BackupRecord.Result", "cut cut_ms copied_bytes missed_offsets"),
+            row(LEVEL_3, "BackupRecord", "requested started finished run last problem"),
+            row(LEVEL_3, "RestoreRecord.Phase", "NONE REQUESTED IMPORTING LOADING OPEN FINISHED"),
+            row(LEVEL_3, "RestoreRecord.Wanted", "cluster at_ms replicas"),
+            row(LEVEL_3, "RestoreRecord.Load", "broker_id broker_epoch loaded_offsets total_offsets complete problem"),
+            row(LEVEL_3, "RestoreRecord", "phase attempt wanted cut cut_ms opened_ms loads problem skipped_settings"),
+            row(LEVEL_3, "BackupStatusRequest", ""),
+            row(LEVEL_3, "BackupStatusResponse", "backup restore leaderships"),
+            row(LEVEL_3, "CreateBackupRequest", ""),
+            row(LEVEL_3, "StartRestoreRequest", "wanted"),
+            row(LEVEL_3, "FinishRestoreRequest", ""),
+            row(LEVEL_3, "ReportBackupRequest", "broker_id broker_epoch ticket run result problem taking_cut seen"),
+            row(
+                    LEVEL_3,
+                    "AdvanceRestoreRequest",
+                    "broker_id broker_epoch attempt phase last problem cut cut_ms next_producer_id topics"
+                            + " records load seen"),
+            row(
+                    LEVEL_3,
+                    "CutRequest.Step",
+                    "PAUSE_COMPACTION RENEW RESUME_COMPACTION HOLD_TRANSACTIONS READ_GROUPS READ_DATA"
+                            + " RELEASE_TRANSACTIONS"),
+            row(LEVEL_3, "CutRequest", "step token"),
+            row(LEVEL_3, "CutResponse.Offsets", "topic_id partition leader_epoch start_offset end_offset log_bytes"),
+            row(LEVEL_3, "CutResponse", "offsets compacting"),
+            row(LEVEL_3, "SavedTopic", "name id partitions replicas leader_epoch configs"),
+            row(LEVEL_3, "SavedRange", "name base_offset end_offset bytes"),
+            row(LEVEL_3, "SavedPage", "older pieces"),
+            row(
+                    LEVEL_3,
+                    "SavedChain",
+                    "topic_id partition start_offset end_offset last_epoch leader_epoch complete_ms bytes" + " newest"),
+            row(
+                    LEVEL_3,
+                    "SavedCut",
+                    "time_ms chains topics records next_producer_id log_bytes copied_bytes missed_offsets"));
 
     private FormatTable() {}
 

@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import io.moldau.common.ApiException;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
+import io.moldau.metadata.message.BackupProto;
 import io.moldau.metadata.message.BalanceProto;
 import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
@@ -37,6 +38,7 @@ class FormatLevelsTest {
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
             RecoveryProto.getDescriptor(),
+            BackupProto.getDescriptor(),
             TrashProto.getDescriptor(),
             BalanceProto.getDescriptor(),
             ControllerStatusProto.getDescriptor(),

@@ -7,6 +7,7 @@ import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.TransactionKeys;
 import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
+import io.moldau.broker.coordinator.runtime.CoordinatorLog;
 import io.moldau.broker.coordinator.runtime.CoordinatorMetrics;
 import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.runtime.KeyHash;
@@ -93,8 +94,19 @@ public final class CoordinatorBase implements Component {
     /// What the runtime of a coordinator needs to keep its state in `topic`.
     CoordinatorRuntime.Services runtime(
             String topic, RecordDecoder decoder, Compression compression, int loadBufferBytes, long writeTimeoutMs) {
+        return runtime(
+                new PartitionCoordinatorLog(partitions), topic, decoder, compression, loadBufferBytes, writeTimeoutMs);
+    }
+
+    CoordinatorRuntime.Services runtime(
+            CoordinatorLog log,
+            String topic,
+            RecordDecoder decoder,
+            Compression compression,
+            int loadBufferBytes,
+            long writeTimeoutMs) {
         return new CoordinatorRuntime.Services(
-                new PartitionCoordinatorLog(partitions),
+                log,
                 decoder,
                 node.time(),
                 node.timer(),

@@ -10,6 +10,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.config.TransactionKeys;
 import io.moldau.broker.coordinator.group.GroupCoordinator;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.coordinator.log.HeldCoordinatorLog;
+import io.moldau.broker.coordinator.log.PartitionCoordinatorLog;
 import io.moldau.broker.coordinator.transaction.ProducerIds;
 import io.moldau.broker.coordinator.transaction.TransactionCoordinator;
 import io.moldau.broker.coordinator.transaction.TransactionMetadataPublisher;
@@ -34,6 +36,7 @@ public final class TransactionComponent implements Component {
     private final NodeContext node;
     private final GroupCoordinator groups;
     private final MarkerWriter markers;
+    private final HeldCoordinatorLog log;
     private final TransactionCoordinator transactions;
 
     /// @param brokerEpoch of this node's registration, -1 if it has none
@@ -56,8 +59,10 @@ public final class TransactionComponent implements Component {
                 node.timer(),
                 node.background(),
                 timeoutMs);
+        this.log = new HeldCoordinatorLog(new PartitionCoordinatorLog(base.partitions()));
         var services = new TransactionCoordinator.Services(
                 base.runtime(
+                        log,
                         TransactionsTopic.NAME,
                         new TransactionRecordDecoder(),
                         Compression.NONE,
@@ -84,6 +89,10 @@ public final class TransactionComponent implements Component {
                 ApiKey.ADD_PARTITIONS_TO_TXN,
                 AddPartitionsToTxnRequestData.class,
                 (request, version, reply) -> transactions.addPartitions(request, version, reply::accept));
+    }
+
+    public HeldCoordinatorLog log() {
+        return log;
     }
 
     public TransactionCoordinator coordinator() {

@@ -176,7 +176,7 @@ public final class ReplicaComponent implements Component {
     public TopicSettings topicSettings(MetadataImage image, String topic) {
         TopicSettings settings = node.settings().topic(node.resolver(), topic, image.configs());
         settings = settings.with(TieredTopics.settings(node.resolver(), image, topic, settings.log()));
-        return image.isRecoveryUnfinished() ? settings.keepingEverything() : settings;
+        return image.keepsEverything() ? settings.keepingEverything() : settings;
     }
 
     /// The leaders whose connections broke.

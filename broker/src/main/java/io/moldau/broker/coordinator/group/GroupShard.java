@@ -478,10 +478,12 @@ public final class GroupShard implements CoordinatorShard {
 
     private void cleanUp(long nowMs, CoordinatorResult.Builder out) {
         out.splittable();
+        // The offsets of a backup may be old, and their consumers are not back yet.
+        boolean expires = !surroundings.image().get().backups().isRestoreUnfinished();
         for (var entry : groups.map().entries()) {
             var group = entry.getValue();
             // What a share group has read is kept elsewhere, for as long as it is not deleted.
-            boolean nothingLeft = group.commitsOffsets() && offsets.expire(group, nowMs, out);
+            boolean nothingLeft = expires && group.commitsOffsets() && offsets.expire(group, nowMs, out);
             if (nothingLeft && group.isUnused()) {
                 writeTombstones(group.groupId(), "no members and no offsets", out);
             }

@@ -430,7 +430,11 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /// This node leads the partition.
     void elected(int partition, int leaderEpoch) {
-        runtime.elected(partition, leaderEpoch, shard -> shard.takeUp(leaderEpoch, time.milliseconds()));
+        runtime.elected(
+                partition,
+                leaderEpoch,
+                shard -> shard.takeUp(
+                        leaderEpoch, services.image().get().backups().restore().getOpenedMs(), time.milliseconds()));
     }
 
     /// This node leads the partition no longer.

@@ -750,12 +750,30 @@ public final class TransactionShard implements CoordinatorShard {
     /// The shard serves in this epoch. What its log leaves open is taken up: markers are sent, perhaps for another
     /// time, and time-outs go on from when their transactions began.
     CoordinatorResult takeUp(int leaderEpoch, long nowMs) {
+        return takeUp(leaderEpoch, 0, nowMs);
+    }
+
+    /// @param restoredMs an open transaction that began earlier is from a backup. It may lack records, so it is aborted
+    ///     before its producer can commit it
+    CoordinatorResult takeUp(int leaderEpoch, long restoredMs, long nowMs) {
         coordinatorEpoch = leaderEpoch;
         var out = new CoordinatorResult.Builder();
         transactions.forEach((id, state) -> {
             if (state.status().isPrepared()) {
                 sendMarkers(id, state, out);
                 scheduleSweep(out);
+            } else if (state.status() == TransactionStatus.ONGOING && state.startMs() < restoredMs) {
+                var timeout = timeoutOf(id, state);
+                var wanted = new IdWanted(
+                        number, (shard, producerId, now) -> shard.onTimeout(timeout, producerId, now), error -> {});
+                fence(
+                        id,
+                        state,
+                        NO_ID,
+                        wanted,
+                        error -> {},
+                        nowMs,
+                        out.schedule(timeout, config.abortRetryIntervalMs()));
             } else if (state.status() == TransactionStatus.ONGOING) {
                 out.schedule(timeoutOf(id, state), Math.max(0, state.startMs() + state.timeoutMs() - nowMs));
             }

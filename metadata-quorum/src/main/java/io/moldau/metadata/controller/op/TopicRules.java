@@ -34,7 +34,7 @@ final class TopicRules {
                         image.features().hasEligibleLeaderReplicas(),
                         settings.minInsyncReplicas(),
                         settings.uncleanLeaderElection(),
-                        new KnownDirectories(image.cluster()),
+                        new KnownDirectories(image.cluster(), image.backups().isRestoring()),
                         (topicId, partitionId, partition) ->
                                 reports.of(image, topicId, partitionId, partition, isFlushed(topicId))),
                 image.configs().overrides(ConfigResource.brokerDefault()));
@@ -42,11 +42,12 @@ final class TopicRules {
                 flushes(image.configs().overrides(ConfigResource.brokerDefault()), settings.flushedDurability());
     }
 
-    private record KnownDirectories(ClusterImage cluster) implements PartitionRules.Directories {
+    /// @param restoring no replica may lead yet
+    private record KnownDirectories(ClusterImage cluster, boolean restoring) implements PartitionRules.Directories {
 
         @Override
         public boolean isOnline(int brokerId, Uuid directory) {
-            return cluster.hasOnlineDirectory(brokerId, directory);
+            return !restoring && cluster.hasOnlineDirectory(brokerId, directory);
         }
 
         @Override

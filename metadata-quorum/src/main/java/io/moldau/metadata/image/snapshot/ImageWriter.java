@@ -146,6 +146,7 @@ public final class ImageWriter {
         if (!image.history().recovery().isNone()) {
             to.accept(image.history().recovery().toRecord());
         }
+        image.backups().records(to);
         image.openTransaction().forEach(to);
     }
 

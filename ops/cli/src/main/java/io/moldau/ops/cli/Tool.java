@@ -123,6 +123,7 @@ public final class Tool {
                         .addSubcommand(new BalanceCommand.Status(context))
                         .addSubcommand(new BalanceCommand.Plan(context)))
                 .addSubcommand(quorum)
+                .addSubcommand(BackupCommand.commands(context))
                 .addSubcommand(new CommandLine(new UpgradeCommand())
                         .addSubcommand(new UpgradeCommand.Status(context))
                         .addSubcommand(new UpgradeCommand.Finalize(context)))

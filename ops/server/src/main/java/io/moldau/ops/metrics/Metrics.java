@@ -33,6 +33,7 @@ final class Metrics {
                 ReplicaCatalog.CLUSTER_AREA,
                 QuorumCatalog.QUORUM_AREA,
                 BalanceCatalog.BALANCE_AREA,
+                BackupCatalog.AREA,
                 GroupCatalog.GROUP_AREA,
                 RequestCatalog.CLIENT_AREA,
                 TransactionCatalog.TRANSACTION_AREA,

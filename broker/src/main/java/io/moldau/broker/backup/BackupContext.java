@@ -1,0 +1,68 @@
+package io.moldau.broker.backup;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.peer.BrokerLinks;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.metadata.controller.op.BackupCalls;
+import io.moldau.metadata.controller.op.RestoreCalls;
+import io.moldau.metadata.image.BrokerRegistration;
+import io.moldau.metadata.message.AdvanceRestoreRequest;
+import io.moldau.metadata.message.BackupStatusResponse;
+import io.moldau.metadata.message.ReportBackupRequest;
+import io.moldau.metadata.record.RestoreRecord;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/// What backups and restores use of their broker.
+public record BackupContext(
+        NodeContext node,
+        Optional<BackupStore> configuredStore,
+        Steps steps,
+        BrokerLinks links,
+        LongSupplier brokerEpoch) {
+    static final int TIMEOUT_MS = 30_000;
+
+    BackupStore store() {
+        return configuredStore.orElseThrow(() -> new ApiException(
+                Errors.INVALID_CONFIG,
+                "Broker " + node.nodeId() + " has no moldau.backup.url. Set it on all brokers and restart them."));
+    }
+
+    long nowMs() {
+        return node.time().milliseconds();
+    }
+
+    /// Whether this broker takes the cuts and directs a restore. Two may believe so for a while, which is harmless.
+    public boolean isInCharge() {
+        return node.image().cluster().brokers().stream()
+                        .filter(BrokerRegistration::isActive)
+                        .mapToInt(BrokerRegistration::id)
+                        .min()
+                        .orElse(-1)
+                == node.nodeId();
+    }
+
+    CompletableFuture<BackupStatusResponse> report(ReportBackupRequest.Builder request) {
+        return node.platform()
+                .controller()
+                .call(
+                        BackupCalls.REPORT,
+                        request.setBrokerId(node.nodeId())
+                                .setBrokerEpoch(brokerEpoch.getAsLong())
+                                .build())
+                .thenApplyAsync(response -> response, steps);
+    }
+
+    CompletableFuture<BackupStatusResponse> advance(RestoreRecord from, AdvanceRestoreRequest.Builder request) {
+        request.setBrokerId(node.nodeId())
+                .setBrokerEpoch(brokerEpoch.getAsLong())
+                .setAttempt(from.getAttempt())
+                .setPhase(from.getPhase());
+        return node.platform()
+                .controller()
+                .call(RestoreCalls.ADVANCE, request.build())
+                .thenApplyAsync(response -> response, steps);
+    }
+}

@@ -1,0 +1,335 @@
+package io.moldau.broker.backup;
+
+import io.moldau.broker.backup.CutAttempt.Key;
+import io.moldau.broker.backup.CutAttempt.Target;
+import io.moldau.broker.coordinator.share.ShareStateTopic;
+import io.moldau.common.ApiException;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.controller.op.BackupCalls;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.BackupStatusResponse;
+import io.moldau.metadata.message.ReportBackupRequest;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.record.BackupRecord;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One backup: takes cuts until it has copied one. What a failed attempt has uploaded serves the next, and through the
+/// checkpoint a later run. Owned by its steps.
+public final class BackupRun {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+    private static final long REPORT_MS = 2_000;
+    private static final long CHECKPOINT_MS = 30_000;
+    private static final long RETRY_MS = 500;
+
+    /// Attempts in a row that upload nothing.
+    private static final int MAX_IDLE_ATTEMPTS = 20;
+
+    private static final int MAX_ATTEMPTS = 200;
+
+    private final BackupContext context;
+    private final Steps steps;
+    private final long ticket;
+    private final CutName checkpoint;
+    private final Map<Key, SavedChain> chains = new LinkedHashMap<>();
+    private final Set<String> foundCompacted = new HashSet<>();
+    private List<Target> targets = List.of();
+    private BackupRecord.@Nullable Result result;
+    private String problem = "";
+    private boolean begun;
+    private int attempts;
+    private int idleAttempts;
+    private long names;
+    private long copiedBytes;
+    private long missedOffsets;
+    private long cutMs;
+    private long reportedMs;
+    private long checkpointMs;
+
+    public BackupRun(BackupContext context) {
+        this.context = context;
+        this.steps = context.steps();
+        MetadataImage image = context.node().image();
+        this.ticket = image.backups().backup().getRequested();
+        this.checkpoint = new CutName(
+                image.cluster().incarnation().toString(),
+                context.nowMs(),
+                HexFormat.of().toHexDigits(context.node().platform().random().nextLong()));
+    }
+
+    /// Completes when the controller has the outcome.
+    public CompletableFuture<?> run() {
+        return steps.repeat(() -> report(false)
+                        .thenCompose(_ -> attempt())
+                        .handle(this::retries)
+                        .thenCompose(again -> again ? steps.pause(RETRY_MS) : Steps.END))
+                .thenCompose(_ -> steps.run(this::leaveCheckpoint))
+                .thenCompose(_ -> {
+                    var outcome = ReportBackupRequest.newBuilder().setTicket(ticket);
+                    if (result != null) {
+                        return context.report(outcome.setResult(result));
+                    }
+                    LOG.warn("Backup failed reason=\"{}\"", problem);
+                    return context.isInCharge()
+                            ? context.report(outcome.setProblem(problem))
+                            : Steps.END.thenApply(_ -> BackupStatusResponse.getDefaultInstance());
+                });
+    }
+
+    private boolean retries(@Nullable Void ignored, @Nullable Throwable failure) {
+        if (failure == null) {
+            return false;
+        }
+        problem = Steps.describe(failure);
+        Throwable cause = Steps.cause(failure);
+        if (!(cause instanceof StoreException || cause instanceof ApiException)) {
+            LOG.error("Backup failed with an internal error", cause);
+            return false;
+        }
+        return ++attempts < MAX_ATTEMPTS
+                && ++idleAttempts < MAX_IDLE_ATTEMPTS
+                && context.isInCharge()
+                && context.configuredStore().isPresent();
+    }
+
+    private CompletableFuture<Void> attempt() {
+        return steps.run(this::begin).thenCompose(_ -> {
+            var cut = new CutAttempt(context);
+            return steps.repeat(() -> cut.pauseCompaction()
+                            .thenCompose(
+                                    running -> running ? upkeep(cut).thenCompose(_ -> steps.pause(200)) : Steps.END))
+                    .thenCompose(_ -> cut.take())
+                    .thenCompose(taken -> confirm(cut, taken))
+                    .thenCompose(_ -> copyCompacted(cut))
+                    .thenCompose(_ -> steps.each(targets(cut, false), target -> copy(cut, target, false, chains)))
+                    .thenCompose(_ -> steps.run(() -> publish(cut)))
+                    .exceptionallyComposeAsync(
+                            failure -> cut.resumeCompaction().thenCompose(_ -> CompletableFuture.failedFuture(failure)),
+                            steps);
+        });
+    }
+
+    /// Continues the newest cut or checkpoint. See [BackupPruning] for the order.
+    private void begin() throws StoreException {
+        if (begun) {
+            return;
+        }
+        BackupStore store = context.store();
+        store.delete(BackupStore.RUNNING, checkpoint);
+        chains.clear();
+        CutName cut = store.newest(BackupStore.CUTS, source());
+        CutName running = store.newest(BackupStore.RUNNING, source());
+        boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
+        String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
+        CutName name = resumes ? running : cut;
+        SavedCut base = name == null ? null : readBase(area, name);
+        if (base != null) {
+            base.getChainsList().forEach(chain -> chains.put(new Key(chain.getTopicId(), chain.getPartition()), chain));
+        }
+        writeCheckpoint();
+        if (name != null && base != null && !store.read(area, name).equals(base)) {
+            throw Steps.passing("Another broker is writing a backup.");
+        }
+        begun = true;
+    }
+
+    private @Nullable SavedCut readBase(String area, CutName name) throws StoreException {
+        try {
+            return context.store().read(area, name);
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.CORRUPT) {
+                throw e;
+            }
+            LOG.warn("The last backup cannot be continued; all records are copied again reason=\"{}\"", e.getMessage());
+            return null;
+        }
+    }
+
+    private CompletableFuture<Void> confirm(CutAttempt cut, List<Target> taken) {
+        targets = taken;
+        cutMs = context.nowMs();
+        return report(true).thenAccept(response -> {
+            if (response.getLeaderships() != BackupCalls.leaderships(cut.image)) {
+                throw Steps.passing("Topics or leaders changed during the cut.");
+            }
+        });
+    }
+
+    private List<Target> targets(CutAttempt cut, boolean compacted) {
+        Map<String, Boolean> compacts = new HashMap<>();
+        return targets.stream()
+                .filter(target -> compacted
+                        == compacts.computeIfAbsent(
+                                target.topic(),
+                                topic -> foundCompacted.contains(topic)
+                                        || context.node()
+                                                .resolver()
+                                                .logConfig(topic, cut.image.configs())
+                                                .compact()))
+                .toList();
+    }
+
+    /// These come first, and count only if compaction stayed paused throughout.
+    private CompletableFuture<?> copyCompacted(CutAttempt cut) {
+        Map<Key, SavedChain> copied = new LinkedHashMap<>();
+        return steps.each(targets(cut, true), target -> copy(cut, target, true, copied))
+                .thenCompose(_ -> cut.renew())
+                .thenCompose(_ -> {
+                    chains.putAll(copied);
+                    return cut.resumeCompaction();
+                });
+    }
+
+    private CompletableFuture<Void> copy(CutAttempt cut, Target target, boolean compacted, Map<Key, SavedChain> into) {
+        SavedChain before = chains.get(target.key());
+        var copy = new PartitionCopy(context, this, target, before, compacted);
+        return steps.repeat(() ->
+                        copy.step(cutMs).thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
+                .thenRun(() -> {
+                    into.put(target.key(), copy.chain());
+                    long missed = before == null ? 0 : target.offsets().getStartOffset() - before.getEndOffset();
+                    if (missed > 0 && !target.topic().equals(ShareStateTopic.NAME)) {
+                        missedOffsets += missed;
+                        LOG.warn(
+                                "Records were deleted before a backup copied them partition={} offsets={}",
+                                target,
+                                missed);
+                    }
+                });
+    }
+
+    private CompletableFuture<?> upkeep(CutAttempt cut) {
+        if (Math.abs(context.nowMs() - reportedMs) < REPORT_MS) {
+            return Steps.END;
+        }
+        if (!context.isInCharge()) {
+            throw Steps.passing("Another broker has taken over the backup.");
+        }
+        return report(false)
+                .thenCompose(_ -> cut.renew())
+                .thenCompose(_ -> steps.run(() -> {
+                    if (Math.abs(context.nowMs() - checkpointMs) >= CHECKPOINT_MS) {
+                        requireCheckpoint();
+                        writeCheckpoint();
+                    }
+                }));
+    }
+
+    private CompletableFuture<BackupStatusResponse> report(boolean takingCut) {
+        reportedMs = context.nowMs();
+        long remaining = 0;
+        for (Target target : targets) {
+            long end = chains.getOrDefault(target.key(), SavedChain.getDefaultInstance())
+                    .getEndOffset();
+            remaining += Math.max(
+                    0,
+                    target.offsets().getEndOffset()
+                            - Math.max(end, target.offsets().getStartOffset()));
+        }
+        return context.report(ReportBackupRequest.newBuilder()
+                .setTicket(ticket)
+                .setTakingCut(takingCut)
+                .setProblem(problem)
+                .setRun(BackupRecord.Run.newBuilder()
+                        .setBrokerId(context.node().nodeId())
+                        .setCopiedBytes(copiedBytes)
+                        .setRemainingOffsets(remaining)));
+    }
+
+    private void writeCheckpoint() throws StoreException {
+        checkpointMs = context.nowMs();
+        context.store()
+                .write(
+                        BackupStore.RUNNING,
+                        checkpoint,
+                        SavedCut.newBuilder()
+                                .setTimeMs(checkpointMs)
+                                .addAllChains(chains.values())
+                                .build());
+    }
+
+    /// Without it, a prune may have deleted what the chains name.
+    private void requireCheckpoint() throws StoreException {
+        if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
+            begun = false;
+            throw Steps.passing("The backup was pruned as abandoned.");
+        }
+    }
+
+    private void publish(CutAttempt cut) throws StoreException {
+        SavedCut.Builder saved =
+                cut.metadata().setTimeMs(cutMs).setCopiedBytes(copiedBytes).setMissedOffsets(missedOffsets);
+        for (Target target : targets) {
+            saved.addChains(Objects.requireNonNull(chains.get(target.key())))
+                    .setLogBytes(saved.getLogBytes() + target.offsets().getLogBytes());
+        }
+        var name = new CutName(source(), cutMs, checkpoint.run());
+        requireCheckpoint();
+        context.store().write(BackupStore.CUTS, name, saved.build());
+        if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
+            context.store().delete(BackupStore.CUTS, name);
+            requireCheckpoint();
+        }
+        result = BackupRecord.Result.newBuilder()
+                .setCut(name.path())
+                .setCutMs(cutMs)
+                .setCopiedBytes(copiedBytes)
+                .setMissedOffsets(missedOffsets)
+                .build();
+        LOG.info(
+                "Backup complete cut={} partitions={} copiedBytes={}",
+                Instant.ofEpochMilli(cutMs),
+                targets.size(),
+                copiedBytes);
+    }
+
+    private void leaveCheckpoint() {
+        try {
+            if (result != null || (begun && copiedBytes == 0)) {
+                context.store().delete(BackupStore.RUNNING, checkpoint);
+            } else if (begun && context.store().exists(BackupStore.RUNNING, checkpoint)) {
+                writeCheckpoint();
+            }
+        } catch (StoreException e) {
+            LOG.warn("The checkpoint of a backup stays as it was until a prune reason=\"{}\"", e.getMessage());
+        }
+    }
+
+    String source() {
+        return checkpoint.source();
+    }
+
+    int pieceBytes() {
+        return Math.clamp(context.node().platform().memory().heapBytes() / 64, 16 << 10, 8 << 20);
+    }
+
+    String newName(long offset) {
+        return offset + "-" + names++ + "-" + checkpoint.run();
+    }
+
+    void noteCompacted(String topic) {
+        foundCompacted.add(topic);
+    }
+
+    /// @param resumable the chain, if another attempt may continue it
+    void uploaded(Target target, long bytes, @Nullable SavedChain resumable) {
+        copiedBytes += bytes;
+        if (resumable != null) {
+            idleAttempts = 0;
+            problem = "";
+            chains.put(target.key(), resumable);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.moldau.broker.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.ObjectFormat;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.log.store.StoreException.Kind;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.message.SavedPage;
+import io.moldau.metadata.message.SavedRange;
+import io.moldau.metadata.record.Id;
+import io.moldau.metadata.record.MetadataRecords;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The layout of backups in a store. Every method blocks.
+///
+/// `cuts/` has one object for each restorable cut, written after all that it refers to. `running/` has the checkpoint
+/// of
+/// each running or interrupted backup. `data/` has pieces and pages, which are never overwritten. Each cluster writes
+/// only below its own incarnation.
+public record BackupStore(ObjectStore objects) {
+    static final String CUTS = "cuts/";
+    static final String RUNNING = "running/";
+    static final String DATA = "data/";
+    static final String PAGE_SUFFIX = ".page";
+
+    private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 1, 32 << 20);
+    private static final ObjectFormat PAGE = new ObjectFormat("page of pieces", 0x4D42_5047, 1, 1 << 20);
+
+    /// All cuts, by source and newest first.
+    public List<CutName> cuts() throws StoreException {
+        return names(CUTS, "");
+    }
+
+    List<CutName> names(String area, String prefix) throws StoreException {
+        var names = new ArrayList<CutName>();
+        objects.forEach(area + prefix, entry -> names.add(name(area, entry.key())));
+        return names;
+    }
+
+    @Nullable
+    CutName newest(String area, String source) throws StoreException {
+        List<ObjectStore.Entry> first = objects.list(area + source + "/", "", 1);
+        return first.isEmpty() ? null : name(area, first.getFirst().key());
+    }
+
+    private CutName name(String area, String key) throws StoreException {
+        CutName name = CutName.parse(key.substring(area.length()));
+        if (name == null) {
+            throw StoreException.corrupt(objects, key, "no backup has written this name");
+        }
+        return name;
+    }
+
+    /// The newest cut that is not after the time.
+    ///
+    /// @param source may be empty if the store has only one
+    public CutName find(String source, long atMs) throws StoreException {
+        List<CutName> cuts = names(CUTS, source.isEmpty() ? "" : source + "/");
+        List<String> sources = cuts.stream().map(CutName::source).distinct().toList();
+        if (sources.size() > 1) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    objects.location() + " has backups of several clusters. Choose with --source among " + sources
+                            + ".");
+        }
+        String none = cuts.isEmpty()
+                ? " has no backup" + (source.isEmpty() ? "." : " of " + source + ".")
+                : " has no cut that old; the oldest is of "
+                        + Instant.ofEpochMilli(cuts.getLast().timeMs()) + ".";
+        return cuts.stream()
+                .filter(cut -> cut.timeMs() <= atMs)
+                .findFirst()
+                .orElseThrow(() -> new StoreException(Kind.NOT_FOUND, objects.location() + none));
+    }
+
+    public SavedCut read(CutName name) throws StoreException {
+        return read(CUTS, name);
+    }
+
+    SavedCut read(String area, CutName name) throws StoreException {
+        return parse(CUT, area + name.path(), SavedCut.parser());
+    }
+
+    void write(String area, CutName name, SavedCut cut) throws StoreException {
+        CUT.put(objects, area + name.path(), cut.toByteArray());
+    }
+
+    boolean exists(String area, CutName name) throws StoreException {
+        return !objects.list(area + name.path(), "", 1).isEmpty();
+    }
+
+    void delete(String area, CutName name) throws StoreException {
+        objects.delete(List.of(area + name.path()));
+    }
+
+    static String prefix(String source, Id topicId, int partition) {
+        return DATA + source + "/" + MetadataRecords.uuid(topicId) + "/" + partition + "/";
+    }
+
+    static String prefix(String source, SavedChain chain) {
+        return prefix(source, chain.getTopicId(), chain.getPartition());
+    }
+
+    void writePage(String key, SavedPage page) throws StoreException {
+        PAGE.put(objects, key, page.toByteArray());
+    }
+
+    /// The pieces with records of the chain from `offset` on, in order.
+    ///
+    /// @param pages receives the key of each page that is read
+    List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Consumer<String> pages)
+            throws StoreException {
+        var pieces = new ArrayList<SavedRange>();
+        SavedPage page = chain.getNewest();
+        while (true) {
+            page.getPiecesList().reversed().stream()
+                    .filter(it -> it.getEndOffset() > offset)
+                    .forEach(pieces::add);
+            if (!page.hasOlder() || page.getOlder().getEndOffset() <= offset) {
+                return pieces.reversed();
+            }
+            String key = prefix + page.getOlder().getName();
+            pages.accept(key);
+            page = parse(PAGE, key, SavedPage.parser());
+        }
+    }
+
+    List<PieceIndex.Chunk> chunks(String prefix, SavedRange piece) throws StoreException {
+        PieceIndex index = Pieces.index(objects, prefix + piece.getName());
+        if (index.baseOffset() != piece.getBaseOffset()
+                || index.endOffset() != piece.getEndOffset()
+                || index.size() != piece.getBytes()) {
+            throw StoreException.corrupt(
+                    objects, Pieces.indexKey(prefix + piece.getName()), "it describes another piece");
+        }
+        return index.chunks();
+    }
+
+    /// The verified batches of a chunk.
+    ByteBuffer batches(String prefix, SavedRange piece, PieceIndex.Chunk chunk) throws StoreException {
+        ByteBuffer batches = ByteBuffer.allocate(chunk.size());
+        Pieces.read(objects, prefix + piece.getName(), chunk, batches);
+        return batches.flip();
+    }
+
+    private <T> T parse(ObjectFormat format, String key, com.google.protobuf.Parser<T> parser) throws StoreException {
+        try {
+            return parser.parseFrom(format.get(objects, key));
+        } catch (InvalidProtocolBufferException e) {
+            throw StoreException.corrupt(objects, key, "it cannot be parsed: " + e.getMessage());
+        }
+    }
+}

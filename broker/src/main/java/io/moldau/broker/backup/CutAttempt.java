@@ -1,0 +1,212 @@
+package io.moldau.broker.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.common.MoldauVersion;
+import io.moldau.metadata.image.ConfigResource;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.snapshot.ImageWriter;
+import io.moldau.metadata.message.CutRequest;
+import io.moldau.metadata.message.CutRequest.Step;
+import io.moldau.metadata.message.CutResponse;
+import io.moldau.metadata.message.CutResponse.Offsets;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.message.SavedTopic;
+import io.moldau.metadata.record.Id;
+import io.moldau.metadata.record.MetadataRecords;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/// One attempt to find an end offset for every partition, such that no transaction is torn and no group is ahead of the
+/// data. Owned by the steps of its run.
+///
+/// The cut is valid if the high watermarks of the transaction log are the same before and after the others are read.
+/// Then a decided transaction has all its records inside, a complete one all its markers, and an open one no marker.
+/// The hold only makes that likely. The controller confirms afterwards that every reporting broker was the leader.
+final class CutAttempt {
+    record Key(Id topicId, int partition) {}
+
+    /// One partition of the cut.
+    record Target(String topic, int leader, Offsets offsets) {
+        Key key() {
+            return new Key(offsets.getTopicId(), offsets.getPartition());
+        }
+
+        @Override
+        public String toString() {
+            return topic + "-" + offsets.getPartition();
+        }
+    }
+
+    /// Lets appends that were under way commit.
+    private static final long SETTLE_MS = 5;
+
+    private static final int MAX_READS = 20;
+
+    final MetadataImage image;
+    private final BackupContext context;
+    private final long token;
+    private final Set<Integer> leaders = new TreeSet<>();
+    private final Map<Key, Offsets> found = new HashMap<>();
+    private boolean paused;
+    private int reads;
+
+    CutAttempt(BackupContext context) {
+        this.context = context;
+        this.image = context.node().image();
+        this.token = context.node().platform().random().nextLong();
+        for (TopicImage topic : image.topics().topics()) {
+            topic.partitions().forEach((index, partition) -> {
+                if (!partition.hasLeader()) {
+                    throw Steps.passing(topic.name() + "-" + index + " has no leader.");
+                }
+                leaders.add(partition.leader());
+            });
+        }
+    }
+
+    /// Completes with whether a compaction is still running.
+    CompletableFuture<Boolean> pauseCompaction() {
+        Step step = paused ? Step.RENEW : Step.PAUSE_COMPACTION;
+        paused = true;
+        return send(step).thenApply(CutResponse::getCompacting);
+    }
+
+    /// Fails if compaction may have run since it was paused.
+    CompletableFuture<?> renew() {
+        return paused ? send(Step.RENEW) : Steps.END;
+    }
+
+    /// Never fails: a broker that misses this resumes when its lease ends.
+    CompletableFuture<?> resumeCompaction() {
+        boolean was = paused;
+        paused = false;
+        return was ? send(Step.RESUME_COMPACTION).handle((_, _) -> true) : Steps.END;
+    }
+
+    CompletableFuture<List<Target>> take() {
+        return context.steps().repeat(this::read).thenApply(_ -> targets());
+    }
+
+    private CompletableFuture<Boolean> read() {
+        found.clear();
+        return send(Step.HOLD_TRANSACTIONS)
+                .thenCompose(_ -> context.steps().pause(SETTLE_MS << Math.min(reads, 6)))
+                .thenCompose(_ -> collect(Step.HOLD_TRANSACTIONS))
+                .thenCompose(_ -> collect(Step.READ_GROUPS))
+                .thenCompose(_ -> collect(Step.READ_DATA))
+                .thenCompose(_ -> send(Step.RELEASE_TRANSACTIONS))
+                .thenCompose(after -> {
+                    if (isUnchanged(after)) {
+                        return Steps.END;
+                    }
+                    if (++reads == MAX_READS) {
+                        throw Steps.passing("Transactions kept changing while the offsets were read.");
+                    }
+                    return context.steps().pause(100);
+                });
+    }
+
+    private boolean isUnchanged(CutResponse after) {
+        TopicImage log = image.topics().topic(TransactionsTopic.NAME);
+        return after.getOffsetsCount() == (log == null ? 0 : log.partitions().size())
+                && after.getOffsetsList().stream().allMatch(now -> {
+                    Offsets before = found.get(new Key(now.getTopicId(), now.getPartition()));
+                    return before != null
+                            && before.getEndOffset() == now.getEndOffset()
+                            && before.getLeaderEpoch() == now.getLeaderEpoch();
+                });
+    }
+
+    private CompletableFuture<Void> collect(Step step) {
+        return send(step)
+                .thenAccept(response -> response.getOffsetsList()
+                        .forEach(it -> found.put(new Key(it.getTopicId(), it.getPartition()), it)));
+    }
+
+    private List<Target> targets() {
+        var targets = new ArrayList<Target>();
+        for (TopicImage topic : image.topics().topics()) {
+            topic.partitions().forEach((index, partition) -> {
+                Offsets offsets = found.get(new Key(MetadataRecords.id(topic.id()), index));
+                if (offsets == null || offsets.getLeaderEpoch() != partition.leaderEpoch()) {
+                    throw Steps.passing("The leader of " + topic.name() + "-" + index + " is changing.");
+                }
+                targets.add(new Target(topic.name(), partition.leader(), offsets));
+            });
+        }
+        return targets;
+    }
+
+    /// The merged responses of all leaders.
+    private CompletableFuture<CutResponse> send(Step step) {
+        byte[] request =
+                CutRequest.newBuilder().setStep(step).setToken(token).build().toByteArray();
+        var all = CompletableFuture.completedFuture(CutResponse.newBuilder());
+        for (int leader : leaders) {
+            all = all.thenCombine(
+                    context.links()
+                            .call(
+                                    leader,
+                                    CutService.KEY,
+                                    MoldauVersion.LEVEL_3,
+                                    ByteBuffer.wrap(request),
+                                    BackupContext.TIMEOUT_MS),
+                    (merged, response) -> {
+                        try {
+                            return merged.mergeFrom(CutResponse.parseFrom(response));
+                        } catch (InvalidProtocolBufferException e) {
+                            throw Steps.passing("Broker " + leader + " sent a malformed response: " + e.getMessage());
+                        }
+                    });
+        }
+        return all.thenApplyAsync(CutResponse.Builder::build, context.steps());
+    }
+
+    /// The metadata that a restore needs. Brokers, their own settings and delegation tokens are left out.
+    SavedCut.Builder metadata() {
+        var cut = SavedCut.newBuilder().setNextProducerId(image.producerIds().nextProducerId());
+        Map<String, SavedTopic.Builder> topics = new TreeMap<>();
+        for (TopicImage topic : image.topics().topics()) {
+            var saved = SavedTopic.newBuilder()
+                    .setName(topic.name())
+                    .setId(MetadataRecords.id(topic.id()))
+                    .setPartitions(topic.partitions().size());
+            topic.partitions()
+                    .values()
+                    .forEach(it -> saved.setReplicas(Math.max(
+                                    saved.getReplicas(), it.targetReplicas().size()))
+                            .setLeaderEpoch(Math.max(saved.getLeaderEpoch(), it.leaderEpoch())));
+            topics.put(topic.name(), saved);
+        }
+        var uncommitted = new HashSet<>(image.openTransaction());
+        ImageWriter.records(image, record -> {
+            if (uncommitted.contains(record)) {
+                return;
+            }
+            if (record.hasAccessControlEntry() || record.hasUserScramCredential() || record.hasClientQuota()) {
+                cut.addRecords(record);
+            } else if (record.hasConfig() && !record.getConfig().getName().contains(".throttled.")) {
+                ConfigResource resource = ConfigResource.of(record.getConfig());
+                if (resource.type() == ConfigResource.Type.TOPIC) {
+                    Optional.ofNullable(topics.get(resource.name())).ifPresent(it -> it.addConfigs(record.getConfig()));
+                } else if (resource.type() != ConfigResource.Type.BROKER
+                        || resource.name().isEmpty()) {
+                    cut.addRecords(record);
+                }
+            }
+        });
+        topics.values().forEach(cut::addTopics);
+        return cut;
+    }
+}

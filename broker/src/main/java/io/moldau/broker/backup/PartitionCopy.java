@@ -1,0 +1,245 @@
+package io.moldau.broker.backup;
+
+import io.moldau.broker.component.NodeContext;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.ObjectContent;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.CutResponse.Offsets;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedPage;
+import io.moldau.metadata.message.SavedRange;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.wire.message.FetchRequestData;
+import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Extends one partition's chain to the end of a cut, by fetching from the leader of the cut. Owned by the steps of its
+/// run.
+///
+/// The chain begins again if the log does not continue it. Any other surprise fails the cut, and the next one decides.
+final class PartitionCopy {
+    private static final short FETCH_VERSION = 17;
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final int MAX_EMPTY_FETCHES = 120;
+    private static final int PAGE_PIECES = 32;
+
+    /// A compacted chain may exceed twice its log by this much before it is copied again.
+    private static final long SLACK_BYTES = 16 << 20;
+
+    private final BackupContext context;
+    private final BackupRun run;
+    private final CutAttempt.Target target;
+    private final Offsets cut;
+    private final String prefix;
+    private final boolean compacted;
+    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+    private SavedChain.Builder chain;
+    private long position;
+    private int lastEpoch;
+    private boolean continues;
+    private int emptyFetches;
+
+    /// @param compacted whether compaction is paused for this copy
+    PartitionCopy(
+            BackupContext context,
+            BackupRun run,
+            CutAttempt.Target target,
+            @Nullable SavedChain before,
+            boolean compacted) {
+        this.context = context;
+        this.run = run;
+        this.target = target;
+        this.cut = target.offsets();
+        this.compacted = compacted;
+        this.prefix = BackupStore.prefix(run.source(), cut.getTopicId(), cut.getPartition());
+        this.chain = SavedChain.newBuilder();
+        if (before == null
+                || before.getStartOffset() > cut.getStartOffset()
+                || before.getEndOffset() <= cut.getStartOffset()
+                || before.getEndOffset() > cut.getEndOffset()
+                || (compacted && before.getBytes() > 2 * cut.getLogBytes() + SLACK_BYTES)) {
+            beginAgain();
+        } else {
+            chain = before.toBuilder();
+            position = before.getEndOffset();
+            lastEpoch = before.getLastEpoch();
+            continues = true;
+        }
+    }
+
+    private void beginAgain() {
+        position = cut.getStartOffset();
+        lastEpoch = -1;
+        continues = false;
+        pending.reset();
+        chain = SavedChain.newBuilder()
+                .setTopicId(cut.getTopicId())
+                .setPartition(cut.getPartition())
+                .setEndOffset(position)
+                .setLastEpoch(-1)
+                .setLeaderEpoch(cut.getLeaderEpoch());
+    }
+
+    /// What is uploaded so far.
+    SavedChain chain() {
+        List<SavedRange> live = chain.getNewest().getPiecesList().stream()
+                .filter(piece -> piece.getEndOffset() > cut.getStartOffset())
+                .toList();
+        chain.getNewestBuilder().clearPieces().addAllPieces(live);
+        return chain.setStartOffset(cut.getStartOffset()).build();
+    }
+
+    /// Completes with whether there is more to copy.
+    CompletableFuture<Boolean> step(long cutMs) throws StoreException {
+        boolean done = position >= cut.getEndOffset() && chain.getLeaderEpoch() == cut.getLeaderEpoch();
+        if (pending.size() > 0 && (done || pending.size() >= run.pieceBytes())) {
+            upload();
+        }
+        if (done) {
+            chain.setCompleteMs(cutMs);
+            return Steps.END;
+        }
+        var request = new FetchRequestData()
+                .setMaxWaitMs(500)
+                .setMinBytes(position < cut.getEndOffset() ? 1 : 0)
+                .setMaxBytes(FETCH_BYTES)
+                .setTopics(List.of(new FetchRequestData.FetchTopic()
+                        .setTopicId(MetadataRecords.uuid(cut.getTopicId()))
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
+                                .setPartition(cut.getPartition())
+                                .setCurrentLeaderEpoch(cut.getLeaderEpoch())
+                                .setLastFetchedEpoch(chain.getLeaderEpoch() == cut.getLeaderEpoch() ? -1 : lastEpoch)
+                                .setFetchOffset(position)
+                                .setPartitionMaxBytes(FETCH_BYTES)))));
+        // A copy on the connection's thread, so that the frame is released even if the node is stopping.
+        return context.links()
+                .send(target.leader(), FETCH_VERSION, request, BackupContext.TIMEOUT_MS)
+                .thenApply(response -> {
+                    try (response) {
+                        take(response.as(FetchResponseData.class));
+                        return true;
+                    }
+                });
+    }
+
+    private void take(FetchResponseData response) {
+        var fetched = response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .findFirst()
+                .orElseThrow(() -> failed(Errors.forCode(response.errorCode()).toString()));
+        Errors error = Errors.forCode(fetched.errorCode());
+        boolean unproven = chain.getLeaderEpoch() != cut.getLeaderEpoch();
+        if (unproven
+                && (error == Errors.OFFSET_OUT_OF_RANGE
+                        || fetched.divergingEpoch().endOffset() >= 0)) {
+            beginAgain();
+            return;
+        }
+        if (error != Errors.NONE) {
+            throw failed(error.toString());
+        }
+        long before = position;
+        // A fetch that had to wait may be empty without having compared the epochs.
+        ByteBuffer records = fetched.records() instanceof BufferRecords it ? it.buffer() : ByteBuffer.allocate(0);
+        if (records.hasRemaining() || position >= cut.getEndOffset()) {
+            chain.setLeaderEpoch(cut.getLeaderEpoch());
+        }
+        var batches = new RecordBatches(records);
+        while (position < cut.getEndOffset() && batches.tryNext() == RecordBatches.Step.BATCH) {
+            if (!add(batches.batch())) {
+                return;
+            }
+        }
+        emptyFetches = position == before ? emptyFetches + 1 : 0;
+        if (emptyFetches > MAX_EMPTY_FETCHES) {
+            throw failed("the leader returns no records");
+        }
+    }
+
+    /// @return false if the chain has begun again
+    private boolean add(RecordBatch batch) {
+        if (batch.nextOffset() <= position) {
+            return true;
+        }
+        if (batch.nextOffset() > cut.getEndOffset()) {
+            throw failed("no batch ends at the cut");
+        }
+        if (batch.baseOffset() > position || batch.recordCount() <= batch.lastOffsetDelta()) {
+            if (!compacted) {
+                run.noteCompacted(target.topic());
+                throw failed("it has been compacted");
+            }
+            if (continues && mayHaveLostTombstones()) {
+                beginAgain();
+                return false;
+            }
+        }
+        if (batch.baseOffset() < position) {
+            if (lastEpoch >= 0) {
+                beginAgain();
+                return false;
+            }
+            // DeleteRecords can leave the log start inside a batch.
+            chain.setEndOffset(batch.baseOffset());
+        }
+        byte[] bytes = new byte[batch.sizeInBytes()];
+        batch.slice().get(bytes);
+        pending.writeBytes(bytes);
+        position = batch.nextOffset();
+        lastEpoch = batch.partitionLeaderEpoch();
+        return true;
+    }
+
+    /// A tombstone or a marker that compaction has removed may belong to a record that the chain has.
+    private boolean mayHaveLostTombstones() {
+        NodeContext node = context.node();
+        long keptMs = node.resolver()
+                .logConfig(target.topic(), node.image().configs())
+                .deleteRetentionMs();
+        return context.nowMs() - chain.getCompleteMs() >= keptMs / 2;
+    }
+
+    private void upload() throws StoreException {
+        BackupStore store = context.store();
+        if (chain.getNewest().getPiecesCount() >= PAGE_PIECES) {
+            var page = SavedRange.newBuilder()
+                    .setName(run.newName(chain.getEndOffset()) + BackupStore.PAGE_SUFFIX)
+                    .setEndOffset(chain.getEndOffset());
+            store.writePage(prefix + page.getName(), chain.getNewest());
+            chain.setNewest(SavedPage.newBuilder().setOlder(page));
+        }
+        ObjectContent records = ObjectContent.of(pending.toByteArray());
+        long base = chain.getEndOffset();
+        var piece = SavedRange.newBuilder()
+                .setName(run.newName(base))
+                .setBaseOffset(base)
+                .setEndOffset(position)
+                .setBytes(records.size());
+        var chunks = Pieces.scan(records, base, position, Pieces.CHUNK_BYTES);
+        Pieces.put(
+                store.objects(),
+                prefix + piece.getName(),
+                records,
+                new PieceIndex(base, position, chunks, List.of(), ByteBuffer.allocate(0)));
+        chain.getNewestBuilder().addPieces(piece);
+        chain.setEndOffset(position).setLastEpoch(lastEpoch).setBytes(chain.getBytes() + records.size());
+        pending.reset();
+        // A compacted copy is only valid as a whole, from one pause of compaction.
+        run.uploaded(target, records.size(), compacted ? null : chain());
+    }
+
+    private ApiException failed(String reason) {
+        return Steps.passing("Cannot copy " + target + " at offset " + position + " from broker " + target.leader()
+                + ": " + reason + ".");
+    }
+}

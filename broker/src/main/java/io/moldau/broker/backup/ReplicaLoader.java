@@ -1,0 +1,161 @@
+package io.moldau.broker.backup;
+
+import io.moldau.broker.replica.FollowerCallback;
+import io.moldau.broker.replica.FollowerOutcome;
+import io.moldau.broker.replica.FollowerTerm;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.message.AdvanceRestoreRequest;
+import io.moldau.metadata.message.BackupStatusResponse;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedRange;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RestoreRecord;
+import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.record.RecordBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Fills this broker's replicas from the store while they have no leader. It goes on from each log's end, so a restart
+/// loses little. Owned by its steps.
+public final class ReplicaLoader {
+    private static final long REPORT_MS = 1_000;
+
+    private record Replica(TopicPartition name, SavedChain chain) {}
+
+    private final BackupContext context;
+    private final PartitionRegistry partitions;
+    private final RestoreRecord state;
+    private final Steps steps;
+    private final List<Replica> replicas = new ArrayList<>();
+    private long totalOffsets;
+    private long loadedOffsets;
+    private long reportedMs;
+
+    public ReplicaLoader(BackupContext context, PartitionRegistry partitions, RestoreRecord state) {
+        this.context = context;
+        this.partitions = partitions;
+        this.state = state;
+        this.steps = context.steps();
+    }
+
+    /// Completes when the controller has the outcome, which may be a problem.
+    public CompletableFuture<?> run() {
+        reportedMs = context.nowMs();
+        return steps.run(this::findReplicas)
+                .thenCompose(_ -> steps.each(replicas, this::load))
+                .handle((_, failure) -> failure == null ? "" : Steps.describe(failure))
+                .thenCompose(problem -> report(problem.isEmpty(), problem));
+    }
+
+    private void findReplicas() throws StoreException {
+        MetadataImage image = context.node().image();
+        for (SavedChain chain : context.store().read(RestoreRun.nameOf(state)).getChainsList()) {
+            TopicImage topic = image.topics().topic(MetadataRecords.uuid(chain.getTopicId()));
+            PartitionRegistration partition = topic == null ? null : topic.partition(chain.getPartition());
+            if (topic == null || partition == null) {
+                throw Steps.passing("A topic of the backup is missing in the metadata.");
+            }
+            if (partition.replicas().contains(context.node().nodeId()) && !partition.hasLeader()) {
+                replicas.add(new Replica(new TopicPartition(topic.name(), chain.getPartition()), chain));
+                totalOffsets += chain.getEndOffset() - chain.getStartOffset();
+            }
+        }
+    }
+
+    private CompletableFuture<?> load(Replica replica) {
+        Partition partition = partitions.online(replica.name());
+        SavedChain chain = replica.chain();
+        var term = new FollowerTerm(PartitionRegistration.NO_LEADER, partition.leaderEpoch());
+        String prefix = BackupStore.prefix(RestoreRun.nameOf(state).source(), chain);
+        long before = loadedOffsets;
+        var pieces = new ArrayList<SavedRange>();
+        CompletableFuture<?> started = partition.logEndOffset() < chain.getStartOffset()
+                ? change(partition, done -> partition.startAgainAsFollower(term, chain.getStartOffset(), done))
+                : Steps.END;
+        return started.thenCompose(_ -> steps.run(
+                        () -> pieces.addAll(context.store().pieces(prefix, chain, partition.logEndOffset(), _ -> {}))))
+                .thenCompose(_ -> steps.each(
+                        pieces,
+                        piece -> load(partition, term, prefix, piece).thenCompose(_ -> {
+                            loadedOffsets = before + piece.getEndOffset() - chain.getStartOffset();
+                            return Math.abs(context.nowMs() - reportedMs) < REPORT_MS
+                                    ? Steps.END
+                                    : report(false, "").thenApply(_ -> true);
+                        })))
+                .thenCompose(_ -> append(partition, term, ByteBuffer.allocate(0)))
+                .thenCompose(_ -> steps.run(() -> {
+                    if (partition.logEndOffset() != chain.getEndOffset()) {
+                        throw Steps.passing(replica.name() + " ends at offset " + partition.logEndOffset()
+                                + ", and its backup at " + chain.getEndOffset() + ".");
+                    }
+                    if (partition.log().hasFiles()) {
+                        partition.log().flush();
+                    }
+                    loadedOffsets = before + chain.getEndOffset() - chain.getStartOffset();
+                }));
+    }
+
+    private CompletableFuture<Void> load(Partition partition, FollowerTerm term, String prefix, SavedRange piece) {
+        var chunks = new ArrayDeque<PieceIndex.Chunk>();
+        return steps.run(() -> chunks.addAll(context.store().chunks(prefix, piece)))
+                .thenCompose(_ -> steps.repeat(() -> {
+                    PieceIndex.Chunk chunk = chunks.pollFirst();
+                    if (chunk == null) {
+                        return Steps.END;
+                    }
+                    ByteBuffer bytes = context.store().batches(prefix, piece, chunk);
+                    var batches = new RecordBatches(bytes.duplicate());
+                    while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
+                        bytes.position(batches.nextPosition());
+                    }
+                    return append(partition, term, bytes.slice());
+                }));
+    }
+
+    /// All records of a cut are committed, so the high watermark follows the log's end.
+    private CompletableFuture<Boolean> append(Partition partition, FollowerTerm term, ByteBuffer batches) {
+        return change(
+                partition,
+                done -> partition.appendAsFollower(
+                        term, partition.logEndOffset(), HeapRecords.of(batches), Long.MAX_VALUE, done));
+    }
+
+    private CompletableFuture<Boolean> change(Partition partition, Consumer<FollowerCallback> change) {
+        var outcome = new CompletableFuture<FollowerOutcome>();
+        change.accept(outcome::complete);
+        return outcome.thenApply(result -> switch (result) {
+            case FollowerOutcome.Position _ -> true;
+            case FollowerOutcome.Superseded _ -> throw failed(partition, "its role has changed");
+            case FollowerOutcome.DiskFull _ -> throw failed(partition, "the disk is full");
+            case FollowerOutcome.Failed failed -> throw failed(partition, failed.message());
+        });
+    }
+
+    private static ApiException failed(Partition partition, String reason) {
+        return Steps.passing("Cannot write " + partition.topicPartition() + ": " + reason + ".");
+    }
+
+    private CompletableFuture<BackupStatusResponse> report(boolean complete, String problem) {
+        reportedMs = context.nowMs();
+        return context.advance(
+                state,
+                AdvanceRestoreRequest.newBuilder()
+                        .setProblem(problem)
+                        .setLoad(RestoreRecord.Load.newBuilder()
+                                .setLoadedOffsets(loadedOffsets)
+                                .setTotalOffsets(totalOffsets)
+                                .setComplete(complete)));
+    }
+}

@@ -1,0 +1,75 @@
+package io.moldau.broker.backup;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.AdvanceRestoreRequest;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.message.SavedTopic;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.RestoreRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// What the broker in charge does in each phase of a restore. Every phase can be repeated. Owned by its steps.
+public record RestoreRun(BackupContext context, RestoreRecord state) {
+    private static final int BATCH_RECORDS = 1000;
+
+    /// Completes when the controller has the outcome, which may be a problem.
+    public CompletableFuture<?> run() {
+        return context.steps()
+                .repeat(() -> context.steps()
+                        .each(requests(), request -> context.advance(state, request))
+                        .thenApply(_ -> false))
+                .exceptionallyCompose(failure -> context.advance(
+                                state, AdvanceRestoreRequest.newBuilder().setProblem(Steps.describe(failure)))
+                        .thenAccept(_ -> {}));
+    }
+
+    private List<AdvanceRestoreRequest.Builder> requests() throws StoreException {
+        BackupStore store = context.store();
+        if (state.getPhase() == RestoreRecord.Phase.REQUESTED) {
+            CutName name =
+                    store.find(state.getWanted().getCluster(), state.getWanted().getAtMs());
+            return List.of(AdvanceRestoreRequest.newBuilder()
+                    .setCut(name.path())
+                    .setCutMs(name.timeMs())
+                    .setNextProducerId(store.read(name).getNextProducerId()));
+        }
+        SavedCut cut = store.read(nameOf(state));
+        // Rights come with the last request, so that they cannot stop the restore.
+        boolean importing = state.getPhase() == RestoreRecord.Phase.IMPORTING;
+        var requests = new ArrayList<>(List.of(AdvanceRestoreRequest.newBuilder()));
+        int size = 0;
+        for (MetadataRecord record : cut.getRecordsList()) {
+            if (record.hasConfig() == importing) {
+                size = add(requests, size, 1);
+                requests.getLast().addRecords(record);
+            }
+        }
+        for (SavedTopic topic : importing ? cut.getTopicsList() : List.<SavedTopic>of()) {
+            size = add(requests, size, topic.getPartitions() + topic.getConfigsCount());
+            requests.getLast().addTopics(topic);
+        }
+        requests.getLast().setLast(true);
+        return requests;
+    }
+
+    /// Begins another request if the last is full, and returns the size of the last with these records.
+    private static int add(List<AdvanceRestoreRequest.Builder> requests, int size, int records) {
+        if (size + records <= BATCH_RECORDS) {
+            return size + records;
+        }
+        requests.add(AdvanceRestoreRequest.newBuilder());
+        return records;
+    }
+
+    static CutName nameOf(RestoreRecord state) {
+        CutName name = CutName.parse(state.getCut());
+        if (name == null) {
+            throw new ApiException(Errors.INVALID_REQUEST, "'" + state.getCut() + "' names no cut.");
+        }
+        return name;
+    }
+}

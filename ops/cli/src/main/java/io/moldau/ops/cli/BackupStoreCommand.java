@@ -1,0 +1,264 @@
+package io.moldau.ops.cli;
+
+import io.moldau.broker.backup.BackupPruning;
+import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.BackupVerification;
+import io.moldau.broker.backup.CutName;
+import io.moldau.broker.config.ConfiguredStores;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.broker.store.RealStores;
+import io.moldau.common.config.ConfigException;
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.log.store.StoreSettings;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.ops.NodeSettings;
+import io.moldau.ops.report.TextTable;
+import io.moldau.ops.report.Words;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The commands of `moldau backup` that need only the store, and so work when the cluster is gone.
+abstract class BackupStoreCommand implements Callable<Integer> {
+    final ToolContext context;
+
+    @Option(names = "--url", paramLabel = "URL", description = "The store. Default: moldau.backup.url of the settings.")
+    private @Nullable String url;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "A node's settings, for the store and its credentials.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--source",
+            paramLabel = "ID",
+            description = "The cluster whose backups are meant, if the store has several.")
+    String source = "";
+
+    @Option(names = "--json", description = "Print JSON.")
+    boolean json;
+
+    BackupStoreCommand(ToolContext context) {
+        this.context = context;
+    }
+
+    abstract void run(BackupStore store) throws StoreException;
+
+    @Override
+    public final Integer call() {
+        try (ObjectStore objects = new RealStores(
+                        new NioLogStorage(), new SplittableRandom(context.time().nanoseconds()))
+                .open(settings())) {
+            run(new BackupStore(objects));
+            return ClusterCommand.DONE;
+        } catch (StoreException e) {
+            throw new ToolException(
+                    String.valueOf(e.getMessage()),
+                    "Check the store's settings and 'moldau backup list', then run the command again.");
+        }
+    }
+
+    private StoreSettings settings() {
+        try {
+            Map<String, String> overrides = url == null ? Map.of() : Map.of("moldau.backup.url", url);
+            Map<String, String> all = NodeSettings.load(
+                            Optional.ofNullable(config),
+                            overrides,
+                            context.machine().environment())
+                    .settings();
+            return ConfiguredStores.backup(NodeConfig.fromProperties(all))
+                    .orElseThrow(() -> new ToolException(
+                            "No backup store was named.", "Give --url, or --config with moldau.backup.url."));
+        } catch (ConfigException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), "Correct --url or the settings.");
+        }
+    }
+
+    List<CutName> cuts(BackupStore store) throws StoreException {
+        return store.cuts().stream()
+                .filter(cut -> source.isEmpty() || cut.source().equals(source))
+                .toList();
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the cuts that can be restored, newest first.",
+            footer = {
+                "",
+                "Examples:",
+                "  moldau backup list --url file:/backups",
+                "  moldau backup list --config server.properties --json"
+            })
+    static final class Listing extends BackupStoreCommand {
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                defaultValue = "20",
+                description = "The most cuts to list. Default: ${DEFAULT-VALUE}.")
+        private int limit;
+
+        Listing(ToolContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(BackupStore store) throws StoreException {
+            List<CutName> all = cuts(store);
+            var table = new TextTable("TIME", "SOURCE", "TOPICS", "PARTITIONS", "LOCAL SIZE", "ADDED");
+            var values = new ArrayList<Map<String, Object>>();
+            for (CutName name : all.stream()
+                    .sorted(Comparator.comparingLong(CutName::timeMs).reversed())
+                    .limit(Math.max(0, limit))
+                    .toList()) {
+                Map<String, Object> value = new LinkedHashMap<>();
+                values.add(value);
+                value.put("timeMs", name.timeMs());
+                value.put("source", name.source());
+                try {
+                    SavedCut cut = store.read(name);
+                    table.row(
+                            Words.instant(name.timeMs()),
+                            name.source(),
+                            cut.getTopicsCount(),
+                            cut.getChainsCount(),
+                            Words.bytes(cut.getLogBytes()),
+                            Words.bytes(cut.getCopiedBytes()));
+                    value.put("topics", cut.getTopicsCount());
+                    value.put("partitions", cut.getChainsCount());
+                    value.put("logBytes", cut.getLogBytes());
+                    value.put("copiedBytes", cut.getCopiedBytes());
+                } catch (StoreException e) {
+                    // One corrupt cut must not hide the others.
+                    table.row(Words.instant(name.timeMs()), name.source(), "-", "-", "-", "-");
+                    value.put("problem", String.valueOf(e.getMessage()));
+                    context.note(String.valueOf(e.getMessage()));
+                }
+            }
+            context.print(
+                    json,
+                    Map.of("cuts", values),
+                    table + "\n" + values.size() + " of " + Words.count(all.size(), "cut") + ".");
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = "Reads every byte of a cut, and names each object that is corrupt or missing.",
+            footer = {
+                "",
+                "Examples:",
+                "  moldau backup verify --url file:/backups",
+                "  moldau backup verify --config server.properties --all"
+            })
+    static final class Verify extends BackupStoreCommand {
+        private static final long NOTE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+        @Option(
+                names = "--at",
+                paramLabel = "TIME",
+                description = "The newest cut that is not after this time. Default: the newest.")
+        private @Nullable String at;
+
+        @Option(names = "--all", description = "All cuts up to that one.")
+        private boolean all;
+
+        private long notedNanos;
+
+        Verify(ToolContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(BackupStore store) throws StoreException {
+            CutName newest = store.find(source, BackupCommand.timeMs(at));
+            List<CutName> cuts = all
+                    ? cuts(store).stream()
+                            .filter(cut -> cut.timeMs() <= newest.timeMs())
+                            .toList()
+                    : List.of(newest);
+            notedNanos = context.time().nanoseconds();
+            var verification = new BackupVerification(store, this::progress);
+            for (CutName cut : cuts) {
+                verification.verify(cut);
+            }
+            List<String> problems = verification.problems();
+            Map<String, Object> value = new LinkedHashMap<>();
+            value.put("cuts", cuts.size());
+            value.put("bytes", verification.bytes());
+            value.put("problems", problems);
+            context.print(
+                    json,
+                    value,
+                    problems.isEmpty()
+                            ? "Verified " + Words.count(cuts.size(), "cut") + " with "
+                                    + Words.bytes(verification.bytes()) + " of records."
+                            : String.join("\n", problems));
+            if (!problems.isEmpty()) {
+                throw new ToolException(
+                        "The backup has " + Words.count(problems.size(), "corrupt or missing object") + ".",
+                        "Replace them from a copy of the store, or take a full backup to a new moldau.backup.url.");
+            }
+        }
+
+        private void progress(long bytes) {
+            if (context.time().nanoseconds() - notedNanos >= NOTE_NANOS) {
+                notedNanos = context.time().nanoseconds();
+                context.note("Verified " + Words.bytes(bytes) + ".");
+            }
+        }
+    }
+
+    @Command(
+            name = "prune",
+            description =
+                    "Deletes old cuts, and the objects that neither a kept cut nor a running backup needs. The newest cut of each source always stays.",
+            footer = {"", "Examples:", "  moldau backup prune --url file:/backups --keep-days 7"})
+    static final class Prune extends BackupStoreCommand {
+        @Option(
+                names = "--keep-days",
+                paramLabel = "N",
+                required = true,
+                description = "Keeps what a restore to any time in the last N days needs.")
+        private int days;
+
+        Prune(ToolContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(BackupStore store) throws StoreException {
+            if (days < 0) {
+                throw new ToolException("--keep-days is negative.", "Give 0 to keep only the newest cut.");
+            }
+            long nowMs = context.time().milliseconds();
+            var pruned = new BackupPruning(
+                            store, store.find(source, Long.MAX_VALUE).source())
+                    .prune(nowMs - TimeUnit.DAYS.toMillis(days), nowMs);
+            Map<String, Object> value = new LinkedHashMap<>();
+            value.put("deletedCuts", pruned.cuts());
+            value.put("keptCuts", pruned.keptCuts());
+            value.put("deletedObjects", pruned.objects());
+            value.put("deletedBytes", pruned.bytes());
+            context.print(
+                    json,
+                    value,
+                    "Deleted " + Words.count(pruned.cuts(), "cut") + " and " + Words.bytes(pruned.bytes()) + " in "
+                            + Words.count(pruned.objects(), "object") + "; kept "
+                            + Words.count(pruned.keptCuts(), "cut") + ".");
+        }
+    }
+}
