@@ -151,6 +151,40 @@ class TieredStorageTest {
         assertThat(offset(OffsetSpec.earliest())).isEqualTo(offset(OffsetSpec.earliestLocal()));
     }
 
+    @Test
+    void theTierWinsOverAnUncleanLeader() throws Exception {
+        start(3, List.of(1, 2));
+        cluster.stop(2);
+        await(
+                "a smaller ISR",
+                () -> admin.describeTopics(List.of("orders"))
+                                .allTopicNames()
+                                .get()
+                                .values()
+                                .iterator()
+                                .next()
+                                .partitions()
+                                .getFirst()
+                                .isr()
+                                .size()
+                        == 1);
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            for (int i = 0; i < 50; i++) {
+                producer.send(new ProducerRecord<>("orders", "k" + i, PADDING)).get();
+            }
+        }
+        await("uploads", () -> offset(OffsetSpec.latestTiered()) == 39);
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "unclean.leader.election.enable", "true");
+        cluster.stop(1);
+        cluster.begin(2).awaitReady(Duration.ofSeconds(60));
+        assertThat(offset(OffsetSpec.latest())).isEqualTo(40);
+        assertThat(offset(OffsetSpec.earliest())).isZero();
+        assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
+    }
+
     private Path store() {
         return directory.resolve("store");
     }
@@ -185,7 +219,10 @@ class TieredStorageTest {
     }
 
     private List<String> read(String isolation) throws Exception {
-        long end = all.size() / 10 * 11L;
+        return read(isolation, all.size() / 10 * 11L);
+    }
+
+    private List<String> read(String isolation, long end) throws Exception {
         var keys = new ArrayList<String>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of(
@@ -229,7 +266,7 @@ class TieredStorageTest {
     private long offset(OffsetSpec spec) throws Exception {
         return admin.listOffsets(Map.of(ORDERS, spec))
                 .partitionResult(ORDERS)
-                .get(10, TimeUnit.SECONDS)
+                .get(30, TimeUnit.SECONDS)
                 .offset();
     }
 

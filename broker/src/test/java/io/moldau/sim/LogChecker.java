@@ -86,13 +86,17 @@ final class LogChecker {
         mirror.failedAt(0);
         LeaderEpochHistory epochs = partition.log().leaderEpochs();
         int end = (int) view.logEndOffset();
+        Tiering tiering = cluster.tiering();
+        if (tiering != null) {
+            tiering.released(node, id, mirror, view.localLogStartOffset());
+        }
         int kept = Math.min(end, mirror.size());
         if (epochs != seen.epochs) {
             seen.epochs = epochs;
             // Of what was compacted a copy may not know the epochs.
             int settled = cluster.scenario().isCompacted(id.topic())
                     ? cluster.checks().commits().history(id).size()
-                    : 0;
+                    : (int) view.localLogStartOffset();
             while (kept > settled && partition.log().epochForOffset(kept - 1) != mirror.epoch(kept - 1)) {
                 kept--;
             }
@@ -111,7 +115,7 @@ final class LogChecker {
         if (mirror.isLossPossible()) {
             mirror.lookedAtAfterLoss(false);
         }
-        if (end > mirror.size()) {
+        if (end > mirror.size() && mirror.size() >= view.localLogStartOffset()) {
             read(node, id, partition, mirror, end);
         }
     }

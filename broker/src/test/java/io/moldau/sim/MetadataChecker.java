@@ -95,6 +95,10 @@ final class MetadataChecker {
                                 now.offset());
             }
         }
+        Tiering tiering = cluster.tiering();
+        if (tiering != null && delta.tiersChanged()) {
+            tiering.committed(delta.base(), now);
+        }
         TopicsDelta topics = delta.topicsDelta();
         topics.changedPartitions().forEach((topicId, partitions) -> {
             TopicImage topic = now.topics().topic(topicId);

@@ -39,6 +39,10 @@ public final class Planted {
         replica.truncateAsFollower(term, replica.highWatermark(), callback);
     }
 
+    public static long noEnd(Object pointer) {
+        return Long.MAX_VALUE;
+    }
+
     public static int noEpoch(Object fetch) {
         return -1;
     }

@@ -206,6 +206,41 @@ enum PlantedBug {
                     "read",
                     "noPosition"),
             new Swap("io/moldau/broker/replica/StrayLogs", "", "io/moldau/log/dir/LogDirs", "setAside", "deleteLog")),
+    /// The controller takes a tier commit from a deposed leader.
+    TIER_COMMIT_UNFENCED(
+            new Swap(
+                    "io/moldau/metadata/controller/op/CommitTier",
+                    "ledBySender",
+                    "io/moldau/metadata/partition/PartitionRegistration",
+                    "leader",
+                    "zero"),
+            new Swap(
+                    "io/moldau/metadata/controller/op/CommitTier",
+                    "ledBySender",
+                    "io/moldau/metadata/partition/PartitionRegistration",
+                    "leaderEpoch",
+                    "zero"),
+            new Swap(
+                    "io/moldau/metadata/controller/op/CommitTier",
+                    "ledBySender",
+                    "io/moldau/metadata/message/CommitTierRequest",
+                    "getBrokerId",
+                    "zero"),
+            new Swap(
+                    "io/moldau/metadata/controller/op/CommitTier",
+                    "ledBySender",
+                    "io/moldau/metadata/message/CommitTierRequest",
+                    "getLeaderEpoch",
+                    "zero")),
+
+    /// Local segments are deleted before their upload is committed.
+    LOCAL_DELETION_BEFORE_COMMIT(new Swap(
+            "io/moldau/broker/tier/TierTask",
+            "releaseLocal",
+            "io/moldau/metadata/image/TierPointer",
+            "endOffset",
+            "noEnd")),
+
     /// The default retention applies to a log until the settings of its topic arrive.
     RETENTION_BEFORE_SETTINGS(new Swap(
             "io/moldau/log/dir/LogDirs", "<clinit>", "io/moldau/log/LogConfig$Builder", "delete", "keepDefault"));

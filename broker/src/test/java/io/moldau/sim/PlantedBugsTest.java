@@ -18,6 +18,8 @@ class PlantedBugsTest {
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
             Map.entry(PlantedBug.NO_FSYNC, 17L),
+            Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED),
+            Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
             Map.entry(PlantedBug.ACK_WITH_STALE_ISR, Ambush.LATE_SHRINK),
@@ -47,7 +49,11 @@ class PlantedBugsTest {
         long quick = QUICK.getOrDefault(bug, 0L);
         long seed = quick;
         String found = run.apply(seed);
-        long next = Long.getLong("moldau.seed", Scenario.Family.of(quick).firstSeed());
+        long next = Long.getLong(
+                "moldau.seed",
+                Tiering.isIn(quick)
+                        ? Tiering.FIRST_SEED
+                        : Scenario.Family.of(quick).firstSeed());
         for (long end = next + MOST_SEEDS; found == null && next < end; next++) {
             // Otherwise a search could not succeed, and would take long.
             assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();

@@ -111,6 +111,9 @@ record Scenario(
         while (Rebalancing.isIn(seed) && drawn.brokers() < Rebalancing.BROKERS) {
             drawn = draw(random);
         }
+        while (Tiering.isIn(seed) && drawn.segmentBytes() > 10_000) {
+            drawn = draw(random);
+        }
         return switch (Family.of(seed)) {
             case NEMESIS -> drawn;
             case AMBUSH -> drawn.forAmbush();

@@ -229,7 +229,7 @@ final class SimulatedAdmin extends SimulatedClient {
         }
     }
 
-    private static CreateTopicsRequestData createRequest(Task.Create create) {
+    private CreateTopicsRequestData createRequest(Task.Create create) {
         var topic = new CreatableTopic()
                 .setName(create.topic())
                 .setNumPartitions(create.partitions())
@@ -238,6 +238,11 @@ final class SimulatedAdmin extends SimulatedClient {
                 .add(new CreatableTopicConfig()
                         .setName("min.insync.replicas")
                         .setValue(Integer.toString(Scenario.MIN_IN_SYNC)));
+        if (Tiering.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
+            Tiering.topicSettings()
+                    .forEach((name, value) -> topic.configs()
+                            .add(new CreatableTopicConfig().setName(name).setValue(value)));
+        }
         var request = new CreateTopicsRequestData().setTimeoutMs(2_000);
         request.topics().add(topic);
         return request;

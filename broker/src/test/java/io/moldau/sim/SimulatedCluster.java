@@ -113,6 +113,12 @@ final class SimulatedCluster {
         });
     }
 
+    /// Null unless the seed's topics are tiered.
+    @Nullable
+    Tiering tiering() {
+        return tiering;
+    }
+
     SimulatedQuorum.Group quorum() {
         return quorum;
     }
@@ -257,6 +263,10 @@ final class SimulatedCluster {
         for (SimulatedNode node : nodes) {
             scheduler.after(random.nextLong(500_000_000), node, "start", node::start);
         }
+        if (Tiering.isIn(seed)) {
+            tiering = new Tiering(this);
+            tiering.start();
+        }
         elections();
         admin.start();
         createTopics();
@@ -278,6 +288,10 @@ final class SimulatedCluster {
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
         nemesis.stop();
+        if (tiering != null) {
+            tiering.calmDown();
+            readAgain();
+        }
         log.note(null, "trouble ends", "");
         producers.forEach(SimulatedProducer::stopMakingRecords);
         members.forEach(SimulatedMember::calmDown);
@@ -473,6 +487,18 @@ final class SimulatedCluster {
         });
     }
 
+    /// New consumers read each partition from its beginning, at both isolation levels.
+    private void readAgain() {
+        int number = 30;
+        for (TopicIdPartition partition : partitions(checks.metadata().image())) {
+            for (boolean committedOnly : scenario.transactors() > 0 ? List.of(false, true) : List.of(false)) {
+                var consumer = new SimulatedConsumer(this, number++, partition, committedOnly);
+                consumers.add(consumer);
+                consumer.start();
+            }
+        }
+    }
+
     private static List<TopicIdPartition> partitions(MetadataImage image) {
         List<TopicIdPartition> all = new ArrayList<>();
         for (int i = 0; ; i++) {
@@ -488,6 +514,7 @@ final class SimulatedCluster {
 
     // ---- whether all is well
 
+    private @Nullable Tiering tiering;
     private long committedBefore = -1;
     private int membersCommittedBefore = -1;
 
@@ -523,6 +550,9 @@ final class SimulatedCluster {
     /// What is not as it should be, null if nothing.
     private @Nullable String complaint() {
         MetadataImage image = checks.metadata().image();
+        if (tiering != null && tiering.orphan() != null) {
+            return tiering.orphan();
+        }
         if (lostQuorum != null && (image.history().recovery().isNone() || image.isRecoveryUnfinished())) {
             return "the recovery of the quorum is not finished";
         }

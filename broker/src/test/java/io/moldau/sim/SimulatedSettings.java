@@ -11,6 +11,7 @@ import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.image.ConfigurationsImage;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -32,7 +33,7 @@ final class SimulatedSettings extends BrokerSettings {
 
     /// Always those of a broker: controllers are made without a listener.
     static NodeConfig config(int nodeId, String host, Scenario scenario, long seed) {
-        return NodeConfig.fromProperties(Map.ofEntries(
+        var all = new HashMap<>(Map.ofEntries(
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
                 set(MoldauKeys.METADATA_COPY_ENABLE.name(), LostQuorum.isIn(seed)),
@@ -71,6 +72,10 @@ final class SimulatedSettings extends BrokerSettings {
                 set(MoldauKeys.TAIL_CACHE_PARTITION_BYTES.name(), 1 << 16),
                 set(MoldauKeys.SCRUB_INTERVAL_MS.name(), 10_000),
                 set(MoldauKeys.STORAGE_RESERVE_BYTES.name(), 2 * FULL_BYTES)));
+        if (Tiering.isIn(seed)) {
+            all.putAll(Tiering.nodeSettings());
+        }
+        return NodeConfig.fromProperties(all);
     }
 
     private static Map.Entry<String, String> set(String key, Object value) {

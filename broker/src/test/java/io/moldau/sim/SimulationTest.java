@@ -75,6 +75,12 @@ class SimulationTest {
     }
 
     @Test
+    void everyTieredSeedHolds() throws Exception {
+        assertThat(assertHold(Tiering.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
+                .contains("tier committed");
+    }
+
+    @Test
     void everySeedWithAnAmbushHolds() throws Exception {
         assertHold(Ambush.FIRST_SEED, Long.getLong("moldau.ambush.seeds", AMBUSH_SEEDS));
     }

@@ -68,7 +68,9 @@ public record PartitionTier(Partition partition) {
             return true;
         }
         boolean atEnd = fetch.offset() == tier.endOffset() && fetch.lastFetchedEpoch() == tier.endEpoch();
-        return fetch.lastFetchedEpoch() >= 0
+        // A follower further on first truncates to the local start, as after any divergence.
+        return fetch.offset() == localStart
+                && fetch.lastFetchedEpoch() >= 0
                 && !atEnd
                 && localStart > tier.startOffset()
                 && fetch.lastFetchedEpoch() < partition.log().epochForOffset(localStart);
@@ -76,7 +78,10 @@ public record PartitionTier(Partition partition) {
 
     /// Whether the local log lacks the tier's last record, or has another one there, as after an unclean election.
     public boolean conflicts() {
-        TierPointer tier = pointer();
+        return conflicts(pointer());
+    }
+
+    private boolean conflicts(TierPointer tier) {
         LogView view = partition.log().view();
         return tier.hasRecords()
                 && view.localLogStartOffset() < tier.endOffset()
@@ -89,9 +94,11 @@ public record PartitionTier(Partition partition) {
         TierPointer tier = pointer();
         LogView view = partition.log().view();
         RemoteLog remote = partition.services.remote().get();
-        if (remote == null
-                || !tier.hasRecords()
-                || (view.logEndOffset() == tier.endOffset() && view.sizeInBytes() == 0)) {
+        // With an outdated pointer a log that agrees with it would lose records, so that one waits for metadata.
+        boolean onlyEpochs = view.localLogStartOffset() == tier.endOffset()
+                && view.logEndOffset() == tier.endOffset()
+                && view.latestEpoch() >= 0;
+        if (remote == null || !tier.hasRecords() || !(onlyEpochs || conflicts(tier))) {
             callback.done(new FollowerOutcome.Failed(
                     Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
                     "this broker has no store, or does not know the tier's end yet"));

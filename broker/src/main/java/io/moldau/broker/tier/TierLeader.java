@@ -3,7 +3,6 @@ package io.moldau.broker.tier;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.TierSettings;
-import io.moldau.broker.tier.TierManifest.Garbage;
 import io.moldau.broker.tier.TierManifest.Piece;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
@@ -16,9 +15,13 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.message.CommitTierRequest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +37,7 @@ final class TierLeader {
     private final TierStore tiers;
     private final Partition partition;
     final int leaderEpoch;
-    private final long deleteDelayMs;
+    private final long deleteDelayNanos;
 
     /// A commit that has not shown in the metadata yet. It is sent again until the generation moves, so that a
     /// controller's outage costs no second upload.
@@ -42,16 +45,19 @@ final class TierLeader {
     private CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
     private TierManifest manifest = TierManifest.EMPTY;
     private String manifestName = "";
-    /// Garbage from before this time has been deleted.
-    private long collectedBeforeMs = Long.MIN_VALUE;
-    private long nextSweepMs;
+    /// When this leader first saw each name of the manifest's garbage; wall clocks may jump.
+    private final Map<String, Long> garbageSinceNanos = new HashMap<>();
+    /// The part of that garbage which is gone.
+    private final Set<String> deleted = new HashSet<>();
+    private long nextSweepNanos;
 
     TierLeader(NodeContext node, TierStore tiers, Partition partition, int leaderEpoch, long deleteDelayMs) {
         this.node = node;
         this.tiers = tiers;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
-        this.deleteDelayMs = deleteDelayMs;
+        this.deleteDelayNanos = TimeUnit.MILLISECONDS.toNanos(deleteDelayMs);
+        this.nextSweepNanos = node.time().nanoseconds();
     }
 
     /// @return whether more work follows soon
@@ -81,10 +87,13 @@ final class TierLeader {
         if (!tier.manifest().equals(manifestName)) {
             manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
             manifestName = tier.manifest();
+            Set<String> garbage = Set.copyOf(manifest.garbage());
+            garbageSinceNanos.keySet().retainAll(garbage);
+            deleted.retainAll(garbage);
         }
         long nowMs = node.time().milliseconds();
         if (!image.isRecoveryUnfinished()) {
-            collect(tier, image, nowMs);
+            collect(tier, image);
         }
         if (!settings.enabled()) {
             return settings.deleting() && !manifest.pieces().isEmpty() && propose(tier, tier.endOffset(), null, image);
@@ -145,18 +154,16 @@ final class TierLeader {
     /// Writes the next manifest, without the pieces below `start`, and commits it.
     private boolean propose(TierPointer tier, long start, @Nullable Uploaded uploaded, MetadataImage image)
             throws StoreException {
-        long nowMs = node.time().milliseconds();
         int dropped = manifest.pieceFor(start);
         var pieces = new ArrayList<>(
                 manifest.pieces().subList(dropped, manifest.pieces().size()));
         var garbage = new ArrayList<>(manifest.garbage());
-        garbage.removeIf(it -> it.sinceMs() < collectedBeforeMs);
-        long sinceMs = Math.max(nowMs, collectedBeforeMs);
+        garbage.removeAll(deleted);
         for (Piece piece : manifest.pieces().subList(0, dropped)) {
-            Pieces.keys(piece.name()).forEach(name -> garbage.add(new Garbage(name, sinceMs)));
+            garbage.addAll(Pieces.keys(piece.name()));
         }
         if (!tier.manifest().isEmpty()) {
-            garbage.add(new Garbage(tier.manifest(), sinceMs));
+            garbage.add(tier.manifest());
         }
         if (uploaded != null) {
             pieces.add(uploaded.piece());
@@ -191,22 +198,19 @@ final class TierLeader {
     }
 
     /// Deletes the garbage whose delay is over, and now and then what failed uploads and deposed leaders left.
-    private void collect(TierPointer tier, MetadataImage image, long nowMs) throws StoreException {
+    private void collect(TierPointer tier, MetadataImage image) throws StoreException {
         String prefix = tiers.prefix(partition);
-        long beforeMs = Math.max(collectedBeforeMs, nowMs - deleteDelayMs);
-        var keys = new ArrayList<String>();
-        for (Garbage it : manifest.garbage()) {
-            if (it.sinceMs() >= collectedBeforeMs && it.sinceMs() < beforeMs) {
-                keys.add(prefix + it.name());
-            }
-        }
-        boolean sweeps = nowMs >= nextSweepMs;
+        long now = node.time().nanoseconds();
+        List<String> due = manifest.garbage().stream()
+                .filter(name -> !deleted.contains(name)
+                        && now - garbageSinceNanos.computeIfAbsent(name, _ -> now) >= deleteDelayNanos)
+                .toList();
+        var keys = new ArrayList<>(due.stream().map(name -> prefix + name).toList());
+        boolean sweeps = now - nextSweepNanos >= 0;
         if (sweeps) {
             var needed = new HashSet<>(Set.of(tier.manifest()));
             manifest.pieces().forEach(piece -> needed.addAll(Pieces.keys(piece.name())));
-            manifest.garbage().stream()
-                    .filter(it -> it.sinceMs() >= collectedBeforeMs)
-                    .forEach(it -> needed.add(it.name()));
+            needed.addAll(manifest.garbage());
             Predicate<String> orphan = key -> !needed.contains(key.substring(prefix.length()))
                     && TierNames.isAbandoned(
                             key.substring(prefix.length()),
@@ -223,11 +227,9 @@ final class TierLeader {
         for (int i = 0; i < keys.size(); i += ObjectStore.MAX_KEYS) {
             tiers.objects().delete(keys.subList(i, Math.min(keys.size(), i + ObjectStore.MAX_KEYS)));
         }
-        if (!keys.isEmpty()) {
-            collectedBeforeMs = beforeMs;
-        }
+        deleted.addAll(due);
         if (sweeps) {
-            nextSweepMs = nowMs + deleteDelayMs;
+            nextSweepNanos = now + deleteDelayNanos;
         }
     }
 }

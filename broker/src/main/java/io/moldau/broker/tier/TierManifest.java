@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-public record TierManifest(List<Piece> pieces, List<Garbage> garbage) {
+public record TierManifest(List<Piece> pieces, List<String> garbage) {
     static final TierManifest EMPTY = new TierManifest(List.of(), List.of());
     private static final ObjectFormat FORMAT = new ObjectFormat("tier manifest", 0x4D54_4D46, 1, 16 << 20);
 
@@ -23,9 +23,6 @@ public record TierManifest(List<Piece> pieces, List<Garbage> garbage) {
     /// @param modifiedMs when its segment was last written
     public record Piece(String name, long endOffset, int sizeInBytes, long newestMs, long modifiedMs)
             implements RetentionPolicy.Segment {}
-
-    /// @param name of an object under the partition's prefix
-    public record Garbage(String name, long sinceMs) {}
 
     public TierManifest {
         pieces = List.copyOf(pieces);
@@ -66,7 +63,7 @@ public record TierManifest(List<Piece> pieces, List<Garbage> garbage) {
                     .putLong(piece.modifiedMs());
         }
         out.putInt(garbage.size());
-        garbage.forEach(it -> putName(out, it.name()).putLong(it.sinceMs()));
+        garbage.forEach(it -> putName(out, it));
         FORMAT.put(store, key, Arrays.copyOf(out.array(), out.position()));
     }
 
@@ -81,9 +78,9 @@ public record TierManifest(List<Piece> pieces, List<Garbage> garbage) {
             for (int left = in.getInt(); left > 0; left--) {
                 pieces.add(new Piece(name(in), in.getLong(), in.getInt(), in.getLong(), in.getLong()));
             }
-            var garbage = new ArrayList<Garbage>();
+            var garbage = new ArrayList<String>();
             for (int left = in.getInt(); left > 0; left--) {
-                garbage.add(new Garbage(name(in), in.getLong()));
+                garbage.add(name(in));
             }
             return new TierManifest(pieces, garbage);
         } catch (BufferUnderflowException e) {

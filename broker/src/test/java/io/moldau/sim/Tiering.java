@@ -1,0 +1,175 @@
+package io.moldau.sim;
+
+import io.moldau.broker.tier.TierManifest;
+import io.moldau.broker.tier.TierNames;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Seeds whose topics are tiered to a store that fails, and what must hold for them: only the leader commits, a replica
+/// lacks only what the tier has, no referenced object is missing, and no orphan stays.
+final class Tiering {
+    static final long FIRST_SEED = 450_000;
+    static final String URL = "file:/tier";
+    private static final long SEEDS = 10_000;
+
+    private final SimulatedCluster cluster;
+    private final SplittableRandom random;
+    private final SimulatedStore store;
+    private final Map<String, Set<String>> referenced = new TreeMap<>();
+    private boolean calm;
+
+    Tiering(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.scheduler().split();
+        this.store = cluster.store(URL);
+    }
+
+    static boolean isIn(long seed) {
+        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+    }
+
+    /// Without retention of the whole log, so that consumers can check every record.
+    static Map<String, String> topicSettings() {
+        return new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
+    }
+
+    static Map<String, String> nodeSettings() {
+        return Map.of(
+                "remote.log.storage.system.enable",
+                "true",
+                "moldau.store.url",
+                URL,
+                "remote.log.manager.task.interval.ms",
+                "200",
+                "moldau.tier.delete.delay.ms",
+                "1000");
+    }
+
+    void start() {
+        store.onDeletion(key -> {
+            if (referenced.values().stream().anyMatch(keys -> keys.contains(key))) {
+                cluster.fail("the referenced object " + key + " was deleted", null);
+            }
+        });
+        trouble();
+    }
+
+    private void trouble() {
+        cluster.scheduler().after(random.nextLong(300_000_000, 3_000_000_000L), null, "store trouble", () -> {
+            if (!calm) {
+                store.setDown(random.nextInt(5) == 0);
+                store.setFailureRate(random.nextBoolean() ? 0 : 0.1);
+                trouble();
+            }
+        });
+    }
+
+    void calmDown() {
+        calm = true;
+        store.setDown(false);
+        store.setFailureRate(0);
+    }
+
+    /// The quorum has committed a batch.
+    void committed(MetadataImage before, MetadataImage now) {
+        referenced
+                .keySet()
+                .removeIf(prefix -> now.tiers().topics().keySet().stream()
+                        .noneMatch(id -> prefix.startsWith(topicPrefix(now, id))));
+        now.tiers()
+                .topics()
+                .forEach((id, pointers) -> pointers.forEach((number, tier) -> {
+                    if (tier.generation()
+                            == before.tiers()
+                                    .pointers(id)
+                                    .getOrDefault(number, TierPointer.NONE)
+                                    .generation()) {
+                        return;
+                    }
+                    int epoch = Integer.parseInt(tier.manifest().split("-", -1)[1]);
+                    PartitionRegistration registration = before.topics().partition(id, number);
+                    if (registration != null && epoch < registration.leaderEpoch()) {
+                        cluster.fail(
+                                "the leader of epoch " + epoch + " committed " + tier + " in " + registration, null);
+                    }
+                    String prefix = TierNames.partition(now.tiers().storeId(), id, number);
+                    Set<String> keys = keysOf(prefix, tier);
+                    if (!store.keys().containsAll(keys)) {
+                        cluster.fail(tier + " refers to missing objects", null);
+                    }
+                    referenced.put(prefix, keys);
+                    cluster.log().note(null, "tier committed", "", tier.endOffset());
+                }));
+    }
+
+    private static String topicPrefix(MetadataImage image, Uuid topicId) {
+        String first = TierNames.partition(image.tiers().storeId(), topicId, 0);
+        return first.substring(0, first.length() - "0/".length());
+    }
+
+    private Set<String> keysOf(String prefix, TierPointer tier) {
+        var keys = new HashSet<>(Set.of(prefix + tier.manifest()));
+        try {
+            TierManifest.of(store.snapshot(), prefix, tier)
+                    .pieces()
+                    .forEach(piece -> keys.addAll(Pieces.keys(prefix + piece.name())));
+        } catch (StoreException e) {
+            cluster.fail("a committed manifest is unreadable", e);
+        }
+        return keys;
+    }
+
+    /// Puts the committed records in place of those that the replica no longer has.
+    void released(SimulatedNode node, TopicIdPartition id, ReplicaMirror mirror, long localStart) {
+        MetadataImage image = cluster.checks().metadata().image();
+        if (localStart == 0 || image.topics().topic(id.topicId()) == null) {
+            return;
+        }
+        TierPointer tier = image.tiers().pointers(id.topicId()).getOrDefault(id.partition(), TierPointer.NONE);
+        History history = cluster.checks().commits().history(id);
+        if (localStart > Math.min(tier.endOffset(), history.size())) {
+            cluster.fail(
+                    node + " begins " + id.topicPartition() + " at " + localStart + ", beyond " + tier + " or the "
+                            + history.size() + " committed records",
+                    null);
+            return;
+        }
+        int same = (int) Math.min(localStart, mirror.size());
+        int compared = same;
+        while (same > 0 && !history.isIn(mirror, same - 1)) {
+            same--;
+        }
+        if (same < compared) {
+            mirror.cut(same);
+        }
+        if (mirror.size() < localStart) {
+            cluster.log().note(node, "started at the tier", id.topicPartition(), mirror.size(), localStart);
+        }
+        while (mirror.size() < localStart) {
+            mirror.append(history.epoch(mirror.size()), history.content(mirror.size()));
+        }
+    }
+
+    /// Null if the store holds only markers and what the pointers lead to.
+    @Nullable
+    String orphan() {
+        var left = new ArrayList<>(store.keys());
+        left.addAll(store.unfinishedUploads());
+        left.removeIf(
+                key -> key.endsWith("/marker") || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
+        return left.isEmpty() ? null : "the store keeps the orphan " + left.getFirst();
+    }
+}
