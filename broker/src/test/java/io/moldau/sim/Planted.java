@@ -1,5 +1,8 @@
 package io.moldau.sim;
 
+import io.moldau.metadata.message.CutRequest;
+import io.moldau.metadata.message.CutResponse;
+import java.util.concurrent.CompletableFuture;
 import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerTerm;
@@ -165,6 +168,27 @@ public final class Planted {
     public static void deleteLog(Object logs, TopicPartition partition) {
         ((LogDirs) logs).delete(partition);
     }
+
+public static boolean holdNothing(Object log, long token) {
+return false;
+}
+
+public static boolean anyOffsets(Object attempt, CutResponse after) {
+return true;
+}
+
+public static CompletableFuture<?> collectDataFirst(Object attempt, CutRequest.Step step) {
+CutRequest.Step other = switch (step) {
+case READ_GROUPS -> CutRequest.Step.READ_DATA;
+case READ_DATA -> CutRequest.Step.READ_GROUPS;
+default -> step;
+};
+try {
+return (CompletableFuture<?>) method(attempt, "collect", CutRequest.Step.class).invoke(attempt, other);
+} catch (ReflectiveOperationException e) {
+throw new AssertionError(e);
+}
+}
 
     public static Object keepDefault(Object builder, boolean value) {
         return builder;

@@ -1,5 +1,6 @@
 package io.moldau.sim;
 
+import io.moldau.broker.backup.CutService;
 import io.moldau.broker.BrokerAssembly;
 import io.moldau.broker.NodeAssembly;
 import io.moldau.broker.NodeServices;
@@ -206,7 +207,7 @@ final class SimulatedNode extends Machine {
     }
 
     /// The broker part of a process.
-    record Broker(NodeView.Broker view, MetadataCache cache, BrokerRegistrar registrar, RequestRouter router) {
+    record Broker(NodeView.Broker view, MetadataCache cache, BrokerRegistrar registrar, RequestRouter router, CutService cuts) {
         PartitionRegistry partitions() {
             return view.partitions();
         }
@@ -351,7 +352,7 @@ final class SimulatedNode extends Machine {
             if (Squeeze.isIn(cluster.seed())) {
                 squeeze(platform.memory());
             }
-            return new Broker(assembly.view(), node.context().cache(), assembly.registrar(), router);
+            return new Broker(assembly.view(), node.context().cache(), assembly.registrar(), router, assembly.cuts());
         }
 
         private Platform platform(SeenMetadata seen) {
@@ -459,6 +460,15 @@ final class SimulatedNode extends Machine {
                             new SimulatedRequest(exchange, api, version, clientId, nanoseconds(), answer),
                             new ByteBufferReadable(body.duplicate()));
         }
+
+/// Serves the only request that brokers have of their own.
+void serveCut(SimulatedNetwork.Exchange exchange, ByteBuffer body, BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer) {
+if (broker == null || broker.registrar().ready().state() != Future.State.SUCCESS) {
+exchange.disconnect();
+return;
+}
+var _ = broker.cuts().serve(body.duplicate()).whenComplete(answer);
+}
 
         private void stop() {
             if (stopping) {

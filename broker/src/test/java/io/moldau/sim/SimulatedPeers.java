@@ -62,7 +62,14 @@ record SimulatedPeers(SimulatedCluster cluster, SimulatedNode node) implements P
 
         @Override
         public CompletableFuture<ByteBuffer> call(short apiKey, ByteBuffer body, long timeoutMs) {
-            throw new AssertionError("requests of nodes go to controllers, over a ControllerLink");
+            if (closed) {
+return CompletableFuture.failedFuture(new ApiException(Errors.NETWORK_EXCEPTION, "the client is closed"));
+}
+if (connection == null || !connection.isOpen()) {
+connection = cluster.network().connect(node, thread, cluster.nodeOf(host));
+}
+int to = connection.to();
+return connection.<ByteBuffer>call("CUT", timeoutMs, (exchange, answer) -> Objects.requireNonNull(cluster.processAt(to)).serveCut(exchange, body, answer));
         }
 
         @Override

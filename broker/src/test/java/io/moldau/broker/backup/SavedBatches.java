@@ -1,0 +1,26 @@
+package io.moldau.broker.backup;
+
+import java.util.ArrayList;
+import java.util.List;
+import io.moldau.log.piece.PieceIndex;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedRange;
+import io.moldau.log.store.StoreException;
+
+/// Reads a backup as a restore would, for the simulator.
+public final class SavedBatches {
+    private SavedBatches() {}
+
+    public static List<RecordBatch> of(BackupStore store, CutName cut, SavedChain chain) throws StoreException {
+        String prefix = BackupStore.prefix(cut.source(), chain);
+        var batches = new ArrayList<RecordBatch>();
+        for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> {})) {
+            for (PieceIndex.Chunk chunk : store.chunks(prefix, piece)) {
+                batches.addAll(RecordBatches.toList(store.batches(prefix, piece, chunk)));
+            }
+        }
+        return batches;
+    }
+}

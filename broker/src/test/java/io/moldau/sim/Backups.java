@@ -1,0 +1,190 @@
+package io.moldau.sim;
+
+import io.moldau.broker.backup.BackupPruning;
+import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutName;
+import io.moldau.wire.record.DecompressionLimits;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.moldau.metadata.record.Id;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.backup.SavedBatches;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
+import java.util.Set;
+import io.moldau.log.store.SimulatedStore;
+import java.util.SplittableRandom;
+import io.moldau.log.store.StoreException;
+import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
+import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
+import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.ControlRecord;
+import io.moldau.common.TopicPartition;
+
+/// Continuous backups to a faulty store, with prunes beside them. Every cut is read back and checked.
+final class Backups {
+    static final long FIRST_SEED = 270_000;
+    static final String URL = "file:/backups";
+
+    private static final long SEEDS = 10_000;
+    private static final long LOOK_NANOS = 500_000;
+    private static final long ROUND_NANOS = 1_500_000_000;
+    private static final byte ONGOING = 1;
+    private static final byte PREPARE_COMMIT = 2;
+    private static final byte PREPARE_ABORT = 3;
+
+    private final SimulatedCluster cluster;
+    private final SimulatedStore objects;
+    private final SplittableRandom random;
+    private final Set<CutName> checked = new HashSet<>();
+
+    /// When each high watermark of each partition was first seen.
+    private final Map<TopicPartition, TreeMap<Long, Long>> committedAt = new HashMap<>();
+
+    Backups(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.objects = cluster.store(URL);
+        this.random = cluster.scheduler().split();
+    }
+
+    static boolean isIn(long seed) {
+        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+    }
+
+    void start() {
+        look();
+        round();
+    }
+
+    private void look() {
+        for (SimulatedNode node : cluster.nodes()) {
+            SimulatedNode.Process process = node.process();
+            SimulatedNode.Broker broker = process == null ? null : process.broker();
+            for (Partition partition : broker == null ? List.<Partition>of() : broker.partitions().onlinePartitions()) {
+                var times = committedAt.computeIfAbsent(partition.topicPartition(), _ -> new TreeMap<>());
+                if (times.isEmpty() || times.lastKey() < partition.highWatermark()) {
+                    times.put(partition.highWatermark(), cluster.scheduler().now());
+                }
+            }
+        }
+        cluster.scheduler().after(LOOK_NANOS, null, "look at high watermarks", this::look);
+    }
+
+    private void round() {
+        var store = new BackupStore(objects.snapshot());
+        try {
+            List<CutName> cuts = store.cuts();
+            for (CutName cut : cuts) {
+                // Old cuts are read again, because a prune may have damaged them.
+                check(store, cut);
+                if (checked.add(cut)) {
+                    cluster.log().note(null, "cut checked", "");
+                }
+            }
+            if (cuts.size() > 2) {
+                prune(cuts.get(1));
+            }
+        } catch (StoreException e) {
+            cluster.fail("a cut cannot be restored: " + e.getMessage(), e);
+        }
+        objects.setFailureRate(random.nextInt(3) == 0 ? 0.05 : 0);
+        objects.setDown(random.nextInt(8) == 0);
+        cluster.scheduler().after(ROUND_NANOS, null, "round of backup checks", this::round);
+    }
+
+    private void prune(CutName oldestKept) {
+        try {
+            new BackupPruning(new BackupStore(objects), oldestKept.source()).prune(oldestKept.timeMs(), oldestKept.timeMs());
+            cluster.log().note(null, "backup pruned", "");
+        } catch (StoreException e) {
+            cluster.log().note(null, "prune interrupted", "");
+        }
+    }
+
+    private void check(BackupStore store, CutName name) throws StoreException {
+        SavedCut cut = store.read(name);
+        Map<Id, String> topics = new HashMap<>();
+        cut.getTopicsList().forEach(topic -> topics.put(topic.getId(), topic.getName()));
+        Map<TopicPartition, List<RecordBatch>> logs = new LinkedHashMap<>();
+        long groupsIncludedUntil = Long.MIN_VALUE;
+        long dataMissingFrom = Long.MAX_VALUE;
+        for (SavedChain chain : cut.getChainsList()) {
+            var partition = new TopicPartition(Objects.requireNonNull(topics.get(chain.getTopicId())), chain.getPartition());
+            List<RecordBatch> batches = SavedBatches.of(store, name, chain);
+            logs.put(partition, batches);
+            checkOffsets(partition, chain, batches);
+            var times = committedAt.getOrDefault(partition, new TreeMap<>());
+            var last = times.ceilingEntry(chain.getEndOffset());
+            var next = times.higherEntry(chain.getEndOffset());
+            if (partition.topic().equals(OffsetsTopic.NAME) && last != null && chain.getEndOffset() > 0) {
+                groupsIncludedUntil = Math.max(groupsIncludedUntil, last.getValue());
+            } else if (!partition.topic().startsWith("__") && next != null) {
+                dataMissingFrom = Math.min(dataMissingFrom, next.getValue());
+            }
+        }
+        if (groupsIncludedUntil > dataMissingFrom) {
+            cluster.fail("cut " + name.timeMs() + " has group offsets that were committed after records which it lacks", null);
+        }
+        checkTransactions(name, logs);
+    }
+
+    private void checkOffsets(TopicPartition partition, SavedChain chain, List<RecordBatch> batches) {
+        long next = chain.getStartOffset();
+        for (RecordBatch batch : batches) {
+            boolean gap = batch.baseOffset() > next && !partition.topic().startsWith("__");
+            if (gap || (batch.baseOffset() < next && next > chain.getStartOffset())) {
+                cluster.fail("the backup of " + partition + " goes from offset " + next + " to " + batch.baseOffset(), null);
+            }
+            next = Math.max(next, batch.nextOffset());
+        }
+        if (next != chain.getEndOffset()) {
+            cluster.fail("the backup of " + partition + " ends at " + next + ", not " + chain.getEndOffset(), null);
+        }
+    }
+
+    /// The restored coordinator must end every transaction that is open in a partition.
+    private void checkTransactions(CutName name, Map<TopicPartition, List<RecordBatch>> logs) {
+        Map<Long, TransactionLogValue> states = new HashMap<>();
+        logs.forEach((partition, batches) -> {
+            for (RecordBatch batch : partition.topic().equals(TransactionsTopic.NAME) ? batches : List.<RecordBatch>of()) {
+                for (var record : batch.records(DecompressionLimits.DEFAULT)) {
+                    var decoded = new TransactionRecordDecoder().decode(Objects.requireNonNull(record.key()), record.value());
+                    if (decoded != null && decoded.value() instanceof TransactionLogValue state) {
+                        states.put(state.producerId(), state);
+                    }
+                }
+            }
+        });
+        logs.forEach((partition, batches) -> {
+            Set<Long> open = new TreeSet<>();
+            for (RecordBatch batch : batches) {
+                if (batch.isControl()) {
+                    open.remove(batch.producerId());
+                } else if (batch.isTransactional() && batch.recordCount() > 0) {
+                    open.add(batch.producerId());
+                }
+            }
+            for (long producer : open) {
+                if (!willEnd(states.get(producer), partition)) {
+                    cluster.fail("cut " + name.timeMs() + " leaves a transaction of producer " + producer + " open in " + partition + " for good", null);
+                }
+            }
+        });
+    }
+
+    private static boolean willEnd(@Nullable TransactionLogValue state, TopicPartition partition) {
+        return state != null
+                && List.of(ONGOING, PREPARE_COMMIT, PREPARE_ABORT).contains(state.transactionStatus())
+                && Objects.requireNonNull(state.transactionPartitions()).stream()
+                        .anyMatch(it -> it.topic().equals(partition.topic()) && it.partitionIds().contains(partition.partition()));
+    }
+}
