@@ -567,6 +567,33 @@ groups:
           summary: "{{ $labels.instance }} belongs to a cluster whose quorum recovery is unfinished"
           description: "Retention, compaction and the balancer are paused. Check the cluster, then run `moldau quorum recover --finish`."
           runbook_url: "ops/docs/operations.md#moldaurecoveryunfinished"
+      - alert: MoldauBackupFailing
+        expr: "moldau_backup_failing > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports that backups fail"
+          description: "`moldau backup status` names the cause."
+          runbook_url: "ops/docs/operations.md#moldaubackupfailing"
+      - alert: MoldauBackupOld
+        expr: "moldau_backup_last_cut_age_seconds > 2 * (moldau_backup_interval_seconds > 0) + 3600"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports that the newest backup is overdue"
+          description: "The newest cut is an hour older than two intervals. See `moldau backup status`."
+          runbook_url: "ops/docs/operations.md#moldaubackupold"
+      - alert: MoldauRestoreUnfinished
+        expr: "moldau_backup_restore_unfinished > 0"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} belongs to a cluster whose restore is unfinished"
+          description: "Retention and compaction are paused. Check the cluster, then run `moldau backup restore --finish`."
+          runbook_url: "ops/docs/operations.md#moldaurestoreunfinished"
       - alert: MoldauControllerSuperseded
         expr: "moldau_hazards{kind=\"controller_superseded\"} > 0"
         for: 5m

@@ -1358,6 +1358,65 @@ tests:
               description: "Retention, compaction and the balancer are paused. Check the cluster, then run `moldau quorum recover --finish`."
               runbook_url: "ops/docs/operations.md#moldaurecoveryunfinished"
   - interval: 30s
+    name: MoldauBackupFailing
+    input_series:
+      - series: "moldau_backup_failing{instance=\"a:9644\"}"
+        values: "0x4 1x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBackupFailing
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBackupFailing
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 reports that backups fail"
+              description: "`moldau backup status` names the cause."
+              runbook_url: "ops/docs/operations.md#moldaubackupfailing"
+  - interval: 30s
+    name: MoldauBackupOld
+    input_series:
+      - series: "moldau_backup_last_cut_age_seconds{instance=\"a:9644\"}"
+        values: "0x4 9000x20"
+      - series: "moldau_backup_interval_seconds{instance=\"a:9644\"}"
+        values: "300x24"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauBackupOld
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauBackupOld
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 reports that the newest backup is overdue"
+              description: "The newest cut is an hour older than two intervals. See `moldau backup status`."
+              runbook_url: "ops/docs/operations.md#moldaubackupold"
+  - interval: 30s
+    name: MoldauRestoreUnfinished
+    input_series:
+      - series: "moldau_backup_restore_unfinished{instance=\"a:9644\"}"
+        values: "0x4 1x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauRestoreUnfinished
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MoldauRestoreUnfinished
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 belongs to a cluster whose restore is unfinished"
+              description: "Retention and compaction are paused. Check the cluster, then run `moldau backup restore --finish`."
+              runbook_url: "ops/docs/operations.md#moldaurestoreunfinished"
+  - interval: 30s
     name: MoldauControllerSuperseded
     input_series:
       - series: "moldau_hazards{kind=\"controller_superseded\",instance=\"a:9644\"}"

@@ -3,32 +3,31 @@ package io.moldau.sim;
 import io.moldau.broker.backup.BackupPruning;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.backup.CutName;
+import io.moldau.broker.backup.SavedBatches;
+import io.moldau.broker.coordinator.group.OffsetsTopic;
+import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
+import io.moldau.broker.coordinator.transaction.TransactionsTopic;
+import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.record.Id;
 import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.RecordBatch;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.moldau.metadata.record.Id;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.moldau.broker.coordinator.group.OffsetsTopic;
-import io.moldau.broker.replica.Partition;
-import io.moldau.broker.backup.SavedBatches;
-import io.moldau.metadata.message.SavedChain;
-import io.moldau.metadata.message.SavedCut;
 import java.util.Set;
-import io.moldau.log.store.SimulatedStore;
 import java.util.SplittableRandom;
-import io.moldau.log.store.StoreException;
-import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
-import io.moldau.broker.coordinator.transaction.TransactionRecordDecoder;
-import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.ControlRecord;
-import io.moldau.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// Continuous backups to a faulty store, with prunes beside them. Every cut is read back and checked.
 final class Backups {
@@ -69,7 +68,8 @@ final class Backups {
         for (SimulatedNode node : cluster.nodes()) {
             SimulatedNode.Process process = node.process();
             SimulatedNode.Broker broker = process == null ? null : process.broker();
-            for (Partition partition : broker == null ? List.<Partition>of() : broker.partitions().onlinePartitions()) {
+            for (Partition partition :
+                    broker == null ? List.<Partition>of() : broker.partitions().onlinePartitions()) {
                 var times = committedAt.computeIfAbsent(partition.topicPartition(), _ -> new TreeMap<>());
                 if (times.isEmpty() || times.lastKey() < partition.highWatermark()) {
                     times.put(partition.highWatermark(), cluster.scheduler().now());
@@ -103,7 +103,8 @@ final class Backups {
 
     private void prune(CutName oldestKept) {
         try {
-            new BackupPruning(new BackupStore(objects), oldestKept.source()).prune(oldestKept.timeMs(), oldestKept.timeMs());
+            new BackupPruning(new BackupStore(objects), oldestKept.source())
+                    .prune(oldestKept.timeMs(), oldestKept.timeMs());
             cluster.log().note(null, "backup pruned", "");
         } catch (StoreException e) {
             cluster.log().note(null, "prune interrupted", "");
@@ -118,7 +119,8 @@ final class Backups {
         long groupsIncludedUntil = Long.MIN_VALUE;
         long dataMissingFrom = Long.MAX_VALUE;
         for (SavedChain chain : cut.getChainsList()) {
-            var partition = new TopicPartition(Objects.requireNonNull(topics.get(chain.getTopicId())), chain.getPartition());
+            var partition =
+                    new TopicPartition(Objects.requireNonNull(topics.get(chain.getTopicId())), chain.getPartition());
             List<RecordBatch> batches = SavedBatches.of(store, name, chain);
             logs.put(partition, batches);
             checkOffsets(partition, chain, batches);
@@ -132,7 +134,9 @@ final class Backups {
             }
         }
         if (groupsIncludedUntil > dataMissingFrom) {
-            cluster.fail("cut " + name.timeMs() + " has group offsets that were committed after records which it lacks", null);
+            cluster.fail(
+                    "cut " + name.timeMs() + " has group offsets that were committed after records which it lacks",
+                    null);
         }
         checkTransactions(name, logs);
     }
@@ -142,7 +146,8 @@ final class Backups {
         for (RecordBatch batch : batches) {
             boolean gap = batch.baseOffset() > next && !partition.topic().startsWith("__");
             if (gap || (batch.baseOffset() < next && next > chain.getStartOffset())) {
-                cluster.fail("the backup of " + partition + " goes from offset " + next + " to " + batch.baseOffset(), null);
+                cluster.fail(
+                        "the backup of " + partition + " goes from offset " + next + " to " + batch.baseOffset(), null);
             }
             next = Math.max(next, batch.nextOffset());
         }
@@ -155,9 +160,11 @@ final class Backups {
     private void checkTransactions(CutName name, Map<TopicPartition, List<RecordBatch>> logs) {
         Map<Long, TransactionLogValue> states = new HashMap<>();
         logs.forEach((partition, batches) -> {
-            for (RecordBatch batch : partition.topic().equals(TransactionsTopic.NAME) ? batches : List.<RecordBatch>of()) {
+            for (RecordBatch batch :
+                    partition.topic().equals(TransactionsTopic.NAME) ? batches : List.<RecordBatch>of()) {
                 for (var record : batch.records(DecompressionLimits.DEFAULT)) {
-                    var decoded = new TransactionRecordDecoder().decode(Objects.requireNonNull(record.key()), record.value());
+                    var decoded =
+                            new TransactionRecordDecoder().decode(Objects.requireNonNull(record.key()), record.value());
                     if (decoded != null && decoded.value() instanceof TransactionLogValue state) {
                         states.put(state.producerId(), state);
                     }
@@ -175,7 +182,10 @@ final class Backups {
             }
             for (long producer : open) {
                 if (!willEnd(states.get(producer), partition)) {
-                    cluster.fail("cut " + name.timeMs() + " leaves a transaction of producer " + producer + " open in " + partition + " for good", null);
+                    cluster.fail(
+                            "cut " + name.timeMs() + " leaves a transaction of producer " + producer + " open in "
+                                    + partition + " for good",
+                            null);
                 }
             }
         });
@@ -185,6 +195,7 @@ final class Backups {
         return state != null
                 && List.of(ONGOING, PREPARE_COMMIT, PREPARE_ABORT).contains(state.transactionStatus())
                 && Objects.requireNonNull(state.transactionPartitions()).stream()
-                        .anyMatch(it -> it.topic().equals(partition.topic()) && it.partitionIds().contains(partition.partition()));
+                        .anyMatch(it -> it.topic().equals(partition.topic())
+                                && it.partitionIds().contains(partition.partition()));
     }
 }

@@ -1,8 +1,5 @@
 package io.moldau.sim;
 
-import io.moldau.metadata.message.CutRequest;
-import io.moldau.metadata.message.CutResponse;
-import java.util.concurrent.CompletableFuture;
 import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerTerm;
@@ -15,6 +12,8 @@ import io.moldau.log.dir.LogDirs;
 import io.moldau.log.producer.EndTransactionMarker;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.loader.MetadataLoader;
+import io.moldau.metadata.message.CutRequest;
+import io.moldau.metadata.message.CutResponse;
 import io.moldau.metadata.message.MetadataEntry;
 import io.moldau.wire.record.RecordBatch;
 import java.lang.reflect.Field;
@@ -23,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -169,26 +169,27 @@ public final class Planted {
         ((LogDirs) logs).delete(partition);
     }
 
-public static boolean holdNothing(Object log, long token) {
-return false;
-}
+    public static boolean holdNothing(Object log, long token) {
+        return false;
+    }
 
-public static boolean anyOffsets(Object attempt, CutResponse after) {
-return true;
-}
+    public static boolean anyOffsets(Object attempt, CutResponse after) {
+        return true;
+    }
 
-public static CompletableFuture<?> collectDataFirst(Object attempt, CutRequest.Step step) {
-CutRequest.Step other = switch (step) {
-case READ_GROUPS -> CutRequest.Step.READ_DATA;
-case READ_DATA -> CutRequest.Step.READ_GROUPS;
-default -> step;
-};
-try {
-return (CompletableFuture<?>) method(attempt, "collect", CutRequest.Step.class).invoke(attempt, other);
-} catch (ReflectiveOperationException e) {
-throw new AssertionError(e);
-}
-}
+    public static CompletableFuture<?> collectDataFirst(Object attempt, CutRequest.Step step) {
+        CutRequest.Step other = switch (step) {
+            case READ_GROUPS -> CutRequest.Step.READ_DATA;
+            case READ_DATA -> CutRequest.Step.READ_GROUPS;
+            default -> step;
+        };
+        try {
+            return (CompletableFuture<?>)
+                    method(attempt, "collect", CutRequest.Step.class).invoke(attempt, other);
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
 
     public static Object keepDefault(Object builder, boolean value) {
         return builder;

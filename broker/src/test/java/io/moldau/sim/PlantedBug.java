@@ -241,6 +241,29 @@ enum PlantedBug {
             "endOffset",
             "noEnd")),
 
+    /// Transactions go on and complete while a backup reads its offsets.
+    BACKUP_COMPLETE_NOT_HELD(
+            new Swap(
+                    "io/moldau/broker/backup/CutService",
+                    "",
+                    "io/moldau/broker/coordinator/log/HeldCoordinatorLog",
+                    "hold",
+                    "holdNothing"),
+            new Swap(
+                    "io/moldau/broker/backup/CutAttempt",
+                    "",
+                    "io/moldau/broker/backup/CutAttempt",
+                    "isUnchanged",
+                    "anyOffsets")),
+
+    /// A backup reads the ends of the data before those of the group offsets.
+    BACKUP_DATA_BEFORE_OFFSETS(new Swap(
+            "io/moldau/broker/backup/CutAttempt",
+            "",
+            "io/moldau/broker/backup/CutAttempt",
+            "collect",
+            "collectDataFirst")),
+
     /// The default retention applies to a log until the settings of its topic arrive.
     RETENTION_BEFORE_SETTINGS(new Swap(
             "io/moldau/log/dir/LogDirs", "<clinit>", "io/moldau/log/LogConfig$Builder", "delete", "keepDefault"));

@@ -17,6 +17,8 @@ class PlantedBugsTest {
 
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
+            Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 6),
+            Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 10),
             Map.entry(PlantedBug.NO_FSYNC, 17L),
             Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
@@ -53,7 +55,9 @@ class PlantedBugsTest {
                 "moldau.seed",
                 Tiering.isIn(quick)
                         ? Tiering.FIRST_SEED
-                        : Scenario.Family.of(quick).firstSeed());
+                        : Backups.isIn(quick)
+                                ? Backups.FIRST_SEED
+                                : Scenario.Family.of(quick).firstSeed());
         for (long end = next + MOST_SEEDS; found == null && next < end; next++) {
             // Otherwise a search could not succeed, and would take long.
             assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
@@ -77,6 +81,8 @@ class PlantedBugsTest {
     private static boolean canShow(PlantedBug bug, Scenario scenario) {
         boolean troubled = scenario.level() > 0 || scenario.family() != Scenario.Family.NEMESIS;
         return switch (bug) {
+            case BACKUP_COMPLETE_NOT_HELD -> scenario.transactors() > 0;
+            case BACKUP_DATA_BEFORE_OFFSETS -> scenario.members() > 0;
             case NO_FSYNC -> troubled && scenario.syncs();
             case GENERATION_REUSED, COMMIT_OF_OLD_GENERATION -> troubled && scenario.members() > 0;
             case LATE_END_TXN, MARKER_LOST_ON_MOVE -> scenario.level() > 1 && scenario.transactors() > 0;

@@ -285,6 +285,9 @@ final class SimulatedCluster {
             new Rebalancing(this).start();
             new SafeStops(this).start();
         }
+        if (Backups.isIn(seed)) {
+            new Backups(this).start();
+        }
         nemesis.start(scenario.faultSeconds());
         advance(scenario.faultSeconds(), () -> false);
         nemesis.stop();

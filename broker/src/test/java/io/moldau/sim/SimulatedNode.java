@@ -1,11 +1,11 @@
 package io.moldau.sim;
 
-import io.moldau.broker.backup.CutService;
 import io.moldau.broker.BrokerAssembly;
 import io.moldau.broker.NodeAssembly;
 import io.moldau.broker.NodeServices;
 import io.moldau.broker.NodeView;
 import io.moldau.broker.api.controller.StoreCheck;
+import io.moldau.broker.backup.CutService;
 import io.moldau.broker.component.Platform;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.config.ConfigResolver;
@@ -207,7 +207,12 @@ final class SimulatedNode extends Machine {
     }
 
     /// The broker part of a process.
-    record Broker(NodeView.Broker view, MetadataCache cache, BrokerRegistrar registrar, RequestRouter router, CutService cuts) {
+    record Broker(
+            NodeView.Broker view,
+            MetadataCache cache,
+            BrokerRegistrar registrar,
+            RequestRouter router,
+            CutService cuts) {
         PartitionRegistry partitions() {
             return view.partitions();
         }
@@ -461,14 +466,17 @@ final class SimulatedNode extends Machine {
                             new ByteBufferReadable(body.duplicate()));
         }
 
-/// Serves the only request that brokers have of their own.
-void serveCut(SimulatedNetwork.Exchange exchange, ByteBuffer body, BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer) {
-if (broker == null || broker.registrar().ready().state() != Future.State.SUCCESS) {
-exchange.disconnect();
-return;
-}
-var _ = broker.cuts().serve(body.duplicate()).whenComplete(answer);
-}
+        /// Serves the only request that brokers have of their own.
+        void serveCut(
+                SimulatedNetwork.Exchange exchange,
+                ByteBuffer body,
+                BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer) {
+            if (broker == null || broker.registrar().ready().state() != Future.State.SUCCESS) {
+                exchange.disconnect();
+                return;
+            }
+            var _ = broker.cuts().serve(body.duplicate()).whenComplete(answer);
+        }
 
         private void stop() {
             if (stopping) {

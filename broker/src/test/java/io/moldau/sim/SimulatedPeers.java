@@ -63,13 +63,18 @@ record SimulatedPeers(SimulatedCluster cluster, SimulatedNode node) implements P
         @Override
         public CompletableFuture<ByteBuffer> call(short apiKey, ByteBuffer body, long timeoutMs) {
             if (closed) {
-return CompletableFuture.failedFuture(new ApiException(Errors.NETWORK_EXCEPTION, "the client is closed"));
-}
-if (connection == null || !connection.isOpen()) {
-connection = cluster.network().connect(node, thread, cluster.nodeOf(host));
-}
-int to = connection.to();
-return connection.<ByteBuffer>call("CUT", timeoutMs, (exchange, answer) -> Objects.requireNonNull(cluster.processAt(to)).serveCut(exchange, body, answer));
+                return CompletableFuture.failedFuture(
+                        new ApiException(Errors.NETWORK_EXCEPTION, "the client is closed"));
+            }
+            if (connection == null || !connection.isOpen()) {
+                connection = cluster.network().connect(node, thread, cluster.nodeOf(host));
+            }
+            int to = connection.to();
+            return connection.<ByteBuffer>call(
+                    "CUT",
+                    timeoutMs,
+                    (exchange, answer) ->
+                            Objects.requireNonNull(cluster.processAt(to)).serveCut(exchange, body, answer));
         }
 
         @Override

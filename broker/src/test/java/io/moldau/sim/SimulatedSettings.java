@@ -36,6 +36,8 @@ final class SimulatedSettings extends BrokerSettings {
         var all = new HashMap<>(Map.ofEntries(
                 set("node.id", nodeId),
                 set("process.roles", "broker"),
+                set("moldau.backup.url", Backups.isIn(seed) ? Backups.URL : ""),
+                set("moldau.backup.interval.ms", Backups.isIn(seed) ? 1 : 0),
                 set(MoldauKeys.METADATA_COPY_ENABLE.name(), LostQuorum.isIn(seed)),
                 set(
                         BalanceSettings.INTERVAL_MS,

@@ -55,6 +55,12 @@ class SimulationTest {
     }
 
     @Test
+    void backupsHoldWithAFaultyStore() throws Exception {
+        assertThat(assertHold(Backups.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 50 : 2)))
+                .contains("cut checked", "backup pruned");
+    }
+
+    @Test
     void everySeedHolds() throws Exception {
         Long one = Long.getLong("moldau.seed");
         if (one != null) {

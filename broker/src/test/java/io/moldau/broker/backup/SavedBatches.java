@@ -1,13 +1,13 @@
 package io.moldau.broker.backup;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.moldau.log.piece.PieceIndex;
-import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordBatches;
+import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedRange;
-import io.moldau.log.store.StoreException;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Reads a backup as a restore would, for the simulator.
 public final class SavedBatches {

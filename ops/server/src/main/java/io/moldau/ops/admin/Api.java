@@ -60,6 +60,7 @@ final class Api {
                 .add("/api/v1/findings", Need.cluster(AclOperation.DESCRIBE), asked -> why.cluster())
                 .add("/api/v1/rates", Need.cluster(AclOperation.DESCRIBE), asked -> rates.rates())
                 .add("/api/v1/quorum", Need.cluster(AclOperation.DESCRIBE), asked -> answered(observation.quorum()))
+                .add("/api/v1/backup", Need.cluster(AclOperation.DESCRIBE), asked -> new BackupAnswers(node).status())
                 .add("/api/v1/balance", Need.cluster(AclOperation.DESCRIBE), asked -> new BalanceAnswers(node).status())
                 .add("/api/v1/brokers", Need.cluster(AclOperation.DESCRIBE), asked -> observation.brokers())
                 .add(

@@ -35,6 +35,7 @@ public final class ConsoleFiles {
             Map.entry("topics.js", SCRIPT),
             Map.entry("messages.js", SCRIPT),
             Map.entry("groups.js", SCRIPT),
+            Map.entry("backup.js", SCRIPT),
             Map.entry("balance.js", SCRIPT),
             Map.entry("brokers.js", SCRIPT),
             Map.entry("configs.js", SCRIPT),

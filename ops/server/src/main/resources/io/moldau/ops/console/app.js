@@ -8,6 +8,7 @@ import { messages } from './messages.js';
 import { topicConfigs } from './configs.js';
 import { group, groups } from './groups.js';
 import { broker, brokers } from './brokers.js';
+import { backup } from './backup.js';
 import { balance } from './balance.js';
 import { live } from './live.js';
 
@@ -23,6 +24,7 @@ const ROUTES = [
   [/^brokers$/, 'brokers', brokers],
   [/^brokers\/([^/]+)$/, 'brokers', broker],
   [/^balance$/, 'balance', balance],
+  [/^backup$/, 'backup', backup],
   [/^live$/, 'live', live],
 ];
 
