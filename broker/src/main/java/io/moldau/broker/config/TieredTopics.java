@@ -1,6 +1,5 @@
 package io.moldau.broker.config;
 
-import io.moldau.broker.replica.TierSettings;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.config.ConfigException;

@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.config.TierSettings;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;

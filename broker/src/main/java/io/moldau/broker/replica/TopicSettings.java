@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import io.moldau.broker.config.TierSettings;
 import io.moldau.log.LogConfig;
 
 /// The settings of a topic that its partitions need.

@@ -1,8 +1,8 @@
 package io.moldau.broker.tier;
 
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition;
-import io.moldau.broker.replica.TierSettings;
 import io.moldau.broker.tier.TierManifest.Piece;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;

@@ -2,10 +2,10 @@ package io.moldau.broker.tier;
 
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.config.TieredStorageKeys;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
-import io.moldau.broker.replica.TierSettings;
 import io.moldau.broker.task.Task;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;

@@ -17,6 +17,7 @@ import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
 import io.moldau.metadata.message.QuorumProto;
 import io.moldau.metadata.message.RecoveryProto;
+import io.moldau.metadata.message.TierProto;
 import io.moldau.metadata.message.TrashProto;
 import io.moldau.metadata.record.FormatLevels.Need;
 import io.moldau.metadata.record.FormatLevels.Row;
@@ -38,6 +39,7 @@ class FormatLevelsTest {
             MetadataRecordsProto.getDescriptor(),
             QuorumProto.getDescriptor(),
             RecoveryProto.getDescriptor(),
+            TierProto.getDescriptor(),
             BackupProto.getDescriptor(),
             TrashProto.getDescriptor(),
             BalanceProto.getDescriptor(),

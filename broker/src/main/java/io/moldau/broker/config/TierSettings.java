@@ -1,4 +1,4 @@
-package io.moldau.broker.replica;
+package io.moldau.broker.config;
 
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.metadata.image.TierPointer;
@@ -26,7 +26,7 @@ public record TierSettings(
         return enabled ? pointers.getOrDefault(partition, TierPointer.NONE) : TierPointer.NONE;
     }
 
-    TierSettings keepingEverything() {
+    public TierSettings keepingEverything() {
         return new TierSettings(enabled, copying, false, FOREVER, FOREVER, pointers);
     }
 }
