@@ -13,6 +13,8 @@
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-bench</artifactId></dependency>
+    <!-- For lib/s3. -->
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId></dependency>
     <!-- For lib/tools. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>

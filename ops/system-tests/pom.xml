@@ -16,6 +16,7 @@
     <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>moldau-cli</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-s3</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <!-- For nodes and clients inside a test's process. A process of ours has loggers of its own. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>

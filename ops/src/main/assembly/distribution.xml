@@ -10,7 +10,20 @@
       <excludes>
         <exclude>io.moldau:moldau-cli</exclude>
         <exclude>io.moldau:moldau-bench</exclude>
+        <exclude>io.moldau:moldau-s3</exclude>
+        <exclude>software.amazon.*:*</exclude>
+        <exclude>org.reactivestreams:*</exclude>
       </excludes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/s3</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.moldau:moldau-s3</include>
+        <include>software.amazon.*:*</include>
+        <include>org.reactivestreams:*</include>
+      </includes>
     </dependencySet>
     <dependencySet>
       <outputDirectory>lib/tools</outputDirectory>

@@ -50,10 +50,11 @@ public final class StoreKeys {
 
     public static final ConfigKey<Integer> TIMEOUT_MS = ConfigKey.of(
                     "moldau.store.timeout.ms", ConfigType.intAtLeast(100))
-            .defaultTo(60_000)
+            .defaultTo(30_000)
             .importance(LOW)
             .describedAs(
-                    "Time limit of one S3 request with its retries, for both stores. A request carries up to 16 MiB.");
+                    "Time limit of each of the three attempts of an S3 request, for both stores. An upload sends 8 MiB"
+                            + " in one request.");
 
     public static final ConfigKey<String> BACKUP_URL = ConfigKey.of("moldau.backup.url", URL_TYPE)
             .defaultTo("")

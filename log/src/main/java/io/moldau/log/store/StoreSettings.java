@@ -4,7 +4,7 @@ package io.moldau.log.store;
 ///
 /// @param url `file:DIRECTORY` or `s3://BUCKET/PREFIX`
 /// @param credentials `static` for the two keys, or `default` for the AWS SDK's provider chain
-/// @param timeoutMs the limit of one request, with its retries
+/// @param timeoutMs the limit of one attempt of a request
 public record StoreSettings(
         String url,
         String endpoint,

@@ -134,6 +134,15 @@ class ModuleRulesTest {
             .because("Ratis reads the machine's clock itself; a simulated quorum takes its place in tests");
 
     @ArchTest
+    static final ArchRule S3_IS_LOADED_BY_NAME = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.moldau.s3..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("software.amazon..", "io.moldau.s3..")
+            .because("they are not on a node's class path");
+
+    @ArchTest
     static final ArchRule METERS_STAY_IN_OPS = noClasses()
             .that()
             .resideOutsideOfPackage("io.moldau.ops.metrics..")

@@ -1,0 +1,52 @@
+package io.moldau.log.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.storage.NioLogStorage;
+import io.moldau.log.store.StoreException.Kind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryStoreTest extends StoreContract {
+
+    @TempDir
+    Path directory;
+
+    @Override
+    protected ObjectStore store() {
+        return new DirectoryStore(new NioLogStorage(), directory.resolve("store"), new Random(1));
+    }
+
+    @Test
+    void whatACrashedUploadLeftIsHiddenAndCanBeAborted() throws Exception {
+        Path partition = Files.createDirectories(directory.resolve("store/t/0"));
+        Path old = Files.createFile(partition.resolve(".upload-0123456789abcdef-old.log"));
+        Path running = Files.createFile(partition.resolve(".upload-0123456789abcdef-new.log"));
+
+        assertThat(store().list("", "", 10)).isEmpty();
+        assertThat(store().abortUploads("t/", "t/0/old.log"::equals)).isEqualTo(1);
+        assertThat(old).doesNotExist();
+        assertThat(running).exists();
+    }
+
+    @Test
+    void aFramedObjectWithAnyFlippedByteIsCorruptAndANewerOneIsNot() throws Exception {
+        var format = new ObjectFormat("sample", 7, 1, 100);
+        format.put(store(), "framed", new byte[] {1, 2, 3});
+        assertThat(format.get(store(), "framed").remaining()).isEqualTo(3);
+
+        byte[] stored = store().get("framed", 100);
+        for (int i = 0; i < stored.length; i++) {
+            byte[] flipped = stored.clone();
+            flipped[i] ^= 1;
+            Files.write(directory.resolve("store/framed"), flipped);
+            assertThat(kindOf(() -> format.get(store(), "framed"))).isEqualTo(Kind.CORRUPT);
+        }
+
+        new ObjectFormat("sample", 7, 2, 100).put(store(), "framed", new byte[0]);
+        assertThat(kindOf(() -> format.get(store(), "framed"))).isEqualTo(Kind.NEWER_FORMAT);
+    }
+}

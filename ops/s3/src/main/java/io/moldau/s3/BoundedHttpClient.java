@@ -1,0 +1,136 @@
+package io.moldau.s3;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+
+/// Ends every HTTP exchange at its deadline, by closing the connection. Thread-safe.
+///
+/// A socket's timeout bounds neither a write nor a response that trickles. The SDK's own timeouts interrupt the caller,
+/// which would close the segment file that it is uploading, for all of that file's readers.
+final class BoundedHttpClient implements SdkHttpClient {
+
+    private static final int MAX_CONNECT_MS = 5000;
+
+    private final SdkHttpClient http;
+    private final int timeoutMs;
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("s3-timeouts").daemon().factory());
+    private final Set<Exchange> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    BoundedHttpClient(int timeoutMs) {
+        this.timeoutMs = timeoutMs;
+        this.http = UrlConnectionHttpClient.builder()
+                .connectionTimeout(Duration.ofMillis(Math.min(timeoutMs, MAX_CONNECT_MS)))
+                .socketTimeout(Duration.ofMillis(timeoutMs))
+                .build();
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(1, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+        return new Exchange(http.prepareRequest(request));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        running.forEach(Exchange::abort);
+        http.close();
+    }
+
+    private final class Exchange implements ExecutableHttpRequest {
+
+        private final ExecutableHttpRequest request;
+        private volatile boolean aborted;
+
+        Exchange(ExecutableHttpRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public HttpExecuteResponse call() throws IOException {
+            running.add(this);
+            Future<?> deadline = timer.schedule(this::abort, timeoutMs, TimeUnit.MILLISECONDS);
+            boolean hasBody = false;
+            try {
+                if (closed) {
+                    throw new IllegalStateException("the client is closed");
+                }
+                HttpExecuteResponse response = request.call();
+                AbortableInputStream body = response.responseBody().orElse(null);
+                if (body == null) {
+                    return response;
+                }
+                hasBody = true;
+                return HttpExecuteResponse.builder()
+                        .response(response.httpResponse())
+                        .responseBody(AbortableInputStream.create(new Body(body, deadline), this))
+                        .build();
+            } catch (IOException | RuntimeException e) {
+                checkDeadline();
+                throw e;
+            } finally {
+                if (!hasBody) {
+                    end(deadline);
+                }
+            }
+        }
+
+        private void checkDeadline() throws SocketTimeoutException {
+            if (aborted && !closed) {
+                throw new SocketTimeoutException("no complete response within " + timeoutMs + " ms");
+            }
+        }
+
+        private void end(Future<?> deadline) {
+            deadline.cancel(false);
+            running.remove(this);
+        }
+
+        @Override
+        public void abort() {
+            aborted = true;
+            // Closing waits for a read in progress.
+            Thread.startVirtualThread(request::abort);
+        }
+
+        private final class Body extends FilterInputStream {
+
+            private final Future<?> deadline;
+
+            Body(InputStream in, Future<?> deadline) {
+                super(in);
+                this.deadline = deadline;
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                checkDeadline();
+                return in.read(bytes, offset, length);
+            }
+
+            @Override
+            public void close() throws IOException {
+                end(deadline);
+                in.close();
+            }
+        }
+    }
+}
