@@ -75,6 +75,9 @@ spec:
         - name: moldau
           image: moldau:dev
           imagePullPolicy: IfNotPresent
+          # See backup.yaml.
+          envFrom:
+            - secretRef: {name: moldau-backup, optional: true}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -136,8 +139,6 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/moldau}
             - {name: tmp, mountPath: /tmp}
-        # The place of a backup of the records: a container here that mounts data read-only, or snapshots of the volumes labelled
-        # moldau.io/backup below.
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}

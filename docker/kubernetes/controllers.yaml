@@ -124,8 +124,6 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/moldau}
             - {name: tmp, mountPath: /tmp}
-        # The place of a backup of the metadata: a container here that mounts data read-only, or snapshots of the volumes labelled
-        # moldau.io/backup below.
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}

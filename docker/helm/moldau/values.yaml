@@ -64,6 +64,31 @@ admin:
   # A secret with the key "token" opens the console and /api on port 9644 to its holders.
   tokenSecret: ""
 
+# The S3 server of tiered storage and backups.
+s3:
+  # Empty is Amazon S3.
+  endpoint: ""
+  region: us-east-1
+  # A secret with access-key-id and secret-access-key.
+  secret: ""
+  # Instead of the secret: an existing service account that has a role for the buckets.
+  serviceAccount: ""
+
+tieredStorage:
+  # s3://BUCKET/PREFIX lets topics set remote.storage.enable=true.
+  url: ""
+
+backup:
+  # s3://BUCKET/PREFIX turns on backups.
+  url: ""
+  # The pause between two backups; 0 leaves them to `moldau backup create`.
+  intervalMs: 300000
+  # A job deletes what no restore to the last so many days needs; 0 keeps everything.
+  keepDays: 0
+  pruneSchedule: "17 3 * * *"
+  # Further variables of the brokers and that job, such as MOLDAU_BACKUP_ENDPOINT and its own credentials.
+  env: []
+
 # Both need the Prometheus Operator.
 serviceMonitor:
   enabled: false

@@ -38,6 +38,9 @@
   value: SCRAM-SHA-512=[name=admin,password=$(ADMIN_PASSWORD)]
 {{- end }}
 {{- end }}
+{{- if and $broker (or $values.tieredStorage.url $values.backup.url) }}
+{{ include "moldau.stores" .root }}
+{{- end }}
 {{- with (get $values .role).env }}
 {{ toYaml . }}
 {{- end }}

@@ -34,6 +34,12 @@
 {{- end -}}
 {{- end -}}
 
+{{- /* For both roles: the controller checks the settings of topics. */ -}}
+{{- with $values.tieredStorage.url -}}
+{{- $_ := set $own "moldau.store.url" . -}}
+{{- $_ := set $own "remote.log.storage.system.enable" "true" -}}
+{{- end -}}
+
 {{- if $values.tls.secret -}}
 {{- $_ := set $own "ssl.keystore.type" "PEM" -}}
 {{- $_ := set $own "ssl.truststore.type" "PEM" -}}

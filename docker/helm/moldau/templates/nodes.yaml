@@ -64,6 +64,9 @@ spec:
         {{- with $nodes.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
+      {{- if and (eq $role "broker") $.Values.s3.serviceAccount }}
+      serviceAccountName: {{ quote $.Values.s3.serviceAccount }}
+      {{- end }}
       # Variables made of the names of services would look like settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add $nodes.safeToStopSeconds 120 }}

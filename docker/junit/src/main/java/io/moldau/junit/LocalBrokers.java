@@ -89,6 +89,8 @@ final class LocalBrokers {
         own.put("process.roles", roles);
         own.put("listeners", listeners);
         own.put("log.dirs", folder.resolve("node-" + id).toString());
+        own.put("moldau.store.url", "file:" + folder.resolve("store").toAbsolutePath());
+        own.put("moldau.backup.url", "file:" + folder.resolve("backup").toAbsolutePath());
         own.putAll(more);
         own.putAll(settings);
         // A fault of a broker must not end the process that the tests are in.

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
+import io.moldau.log.store.StoreSettings;
 import io.moldau.ops.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,8 @@ class ChartIT {
         tls: {secret: certificate}
         sasl: {secret: passwords}
         admin: {tokenSecret: token}
+        s3: {serviceAccount: role}
+        backup: {url: "s3://backups", keepDays: 7, env: [{name: MOLDAU_BACKUP_REGION, value: eu-west-1}]}
         controller: {replicas: 1, podDisruptionBudget: false}
         broker:
           env: [{name: MOLDAU_HEAP, value: 512m}]
@@ -51,6 +56,7 @@ class ChartIT {
         for (JsonObject object : chart.objects()) {
             switch (text(object, "kind")) {
                 case "ConfigMap" -> V1ConfigMap.validateJsonElement(object);
+                case "CronJob" -> V1CronJob.validateJsonElement(object);
                 case "Service" -> V1Service.validateJsonElement(object);
                 case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(object);
                 default -> V1StatefulSet.validateJsonElement(object);
@@ -61,6 +67,26 @@ class ChartIT {
                             .getAsString())
                     .isEqualTo(Release.VERSION);
         }
+    }
+
+    @Test
+    void brokersGetBothStoresAndTheirCredentials() throws Exception {
+        Chart chart = Chart.render(directory, """
+            s3: {endpoint: "https://s3.example.com", secret: keys}
+            tieredStorage: {url: "s3://events/tier"}
+            backup: {url: "s3://backups", intervalMs: 3600000}
+            """);
+        Path file = Files.writeString(directory.resolve("broker"), chart.settings("broker"));
+        var secrets = Map.of("keys/access-key-id", "id", "keys/secret-access-key", "secret");
+
+        NodeConfig config = NodeConfig.fromProperties(
+                NodeSettings.of(Optional.of(file), Map.of(), chart.environment("broker", 0, secrets)));
+
+        assertThat(ConfiguredStores.tier(config).map(StoreSettings::url)).contains("s3://events/tier");
+        assertThat(ConfiguredStores.backup(config))
+                .contains(new StoreSettings(
+                        "s3://backups", "https://s3.example.com", "us-east-1", true, "static", "id", "secret", 30_000));
+        assertThat(config.texts()).containsEntry("moldau.backup.interval.ms", "3600000");
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
@@ -49,6 +50,7 @@ class ManifestsTest {
     }
 
     private static final Map<String, Schema> SCHEMAS = Map.of(
+            "batch/v1/CronJob", V1CronJob::validateJsonElement,
             "v1/Service", V1Service::validateJsonElement,
             "policy/v1/PodDisruptionBudget", V1PodDisruptionBudget::validateJsonElement,
             "apps/v1/StatefulSet", V1StatefulSet::validateJsonElement);
@@ -57,7 +59,7 @@ class ManifestsTest {
 
     @Test
     void everyObjectIsLikeItsSchema() throws IOException {
-        assertThat(objects).hasSize(7);
+        assertThat(objects).hasSize(8);
         for (JsonObject object : objects) {
             schema(object).validate(object);
         }
