@@ -101,7 +101,6 @@ public final class BrokerAssembly {
         this.backup = new BackupComponent(
                 node, stores.backup(), replicas.partitions(), logs.cleaner(), transactions.log(), epoch);
         this.components = List.of(
-                stores,
                 storage,
                 replicas,
                 coordinators,
@@ -116,7 +115,8 @@ public final class BrokerAssembly {
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(node, stores.tier(), replicas.partitions(), epoch),
                 backup,
-                new MaintenanceComponent(node, logs));
+                new MaintenanceComponent(node, logs),
+                stores);
 
         this.view = new NodeView.Broker(
                 logs,

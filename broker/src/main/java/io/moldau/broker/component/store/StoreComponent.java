@@ -1,16 +1,20 @@
 package io.moldau.broker.component.store;
 
 import io.moldau.broker.component.Component;
+import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ConfiguredStores;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreSettings;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/// The object stores of a broker. Thread-safe. They are closed after the components that use them.
+/// The object stores of a broker. Thread-safe.
 public final class StoreComponent implements Component {
 
     private final NodeContext node;
+    private final List<MeteredStore> opened = new ArrayList<>();
     private final Optional<ObjectStore> tier;
     private final Optional<ObjectStore> backup;
 
@@ -21,8 +25,21 @@ public final class StoreComponent implements Component {
     }
 
     private ObjectStore keep(String purpose, StoreSettings settings) {
-        return node.closings()
-                .opened(purpose + " store", node.platform().stores().open(settings));
+        var store = new MeteredStore(purpose, node.platform().stores().open(settings), node.time());
+        opened.add(store);
+        return node.closings().opened(purpose + " store", store);
+    }
+
+    /// Starts last, so that the stores are closed first: a request to a store that hangs must not delay the stop of
+    /// the worker that sent it.
+    @Override
+    public void start() {
+        opened.forEach(store -> node.closings().opened("requests to " + store.location(), store));
+    }
+
+    @Override
+    public void report(MetricValues metrics) {
+        opened.forEach(store -> store.report(metrics));
     }
 
     /// Empty without `moldau.store.url`.

@@ -119,6 +119,7 @@ public final class Tool {
         return prepared(root.addSubcommand(groups)
                 .addSubcommand(configs)
                 .addSubcommand(brokers)
+                .addSubcommand(new CommandLine(new StoreCommand()).addSubcommand(new StoreCommand.Check(context)))
                 .addSubcommand(new CommandLine(new TierCommand()).addSubcommand(new TierCommand.Status(context)))
                 .addSubcommand(new CommandLine(new BalanceCommand())
                         .addSubcommand(new BalanceCommand.Status(context))

@@ -28,6 +28,7 @@ final class Metrics {
                 LogCatalog.TRAFFIC_AREA,
                 LogCatalog.COMPACTION_AREA,
                 LogCatalog.LOG_AREA,
+                StoreCatalog.STORE_AREA,
                 TierCatalog.TIER_AREA,
                 ReplicaCatalog.REPLICA_AREA,
                 ReplicaCatalog.CLUSTER_AREA,

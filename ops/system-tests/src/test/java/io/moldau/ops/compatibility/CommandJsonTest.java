@@ -69,6 +69,7 @@ class CommandJsonTest {
         run("quorum recover", "--data " + data + " --confirm");
         run("explain error", "NOT_ENOUGH_REPLICAS");
         run("check-config", "-o num.partitions=3");
+        run("store check", "-o moldau.store.url=file:" + data.resolve("store"));
 
         ReleasedNames.check("command-json", fields);
     }

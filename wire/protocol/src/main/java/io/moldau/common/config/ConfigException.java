@@ -10,6 +10,9 @@ public final class ConfigException extends RuntimeException {
     }
 
     static ConfigException invalid(String key, String value, String reason) {
-        return new ConfigException("Invalid value " + value + " for configuration " + key + ": " + reason);
+        // A URL may carry credentials, before the host or in its query.
+        String shown =
+                value.replaceFirst("(?s)://.*@", "://(hidden)@").replaceFirst("(?s)(://[^?]*\\?).*", "$1(hidden)");
+        return new ConfigException("Invalid value " + shown + " for configuration " + key + ": " + reason);
     }
 }
