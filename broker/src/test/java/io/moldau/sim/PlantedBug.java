@@ -235,7 +235,7 @@ enum PlantedBug {
 
     /// Local segments are deleted before their upload is committed.
     LOCAL_DELETION_BEFORE_COMMIT(new Swap(
-            "io/moldau/broker/tier/TierTask",
+            "io/moldau/broker/component/tier/TierTask",
             "releaseLocal",
             "io/moldau/metadata/image/TierPointer",
             "endOffset",

@@ -1,7 +1,7 @@
 package io.moldau.sim;
 
-import io.moldau.broker.tier.TierManifest;
-import io.moldau.broker.tier.TierNames;
+import io.moldau.broker.component.tier.TierManifest;
+import io.moldau.broker.component.tier.TierNames;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.piece.Pieces;

@@ -8,9 +8,6 @@ import io.moldau.broker.config.TieredStorageKeys;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.task.Worker;
 /// Tiered storage on a broker. Without a store it does nothing, and tiered topics keep all their segments here.
-import io.moldau.broker.tier.TierReader;
-import io.moldau.broker.tier.TierStore;
-import io.moldau.broker.tier.TierTask;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.store.ObjectStore;

@@ -1,4 +1,4 @@
-package io.moldau.broker.tier;
+package io.moldau.broker.component.tier;
 
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.store.ObjectFormat;

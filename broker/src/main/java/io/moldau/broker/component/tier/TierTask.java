@@ -1,4 +1,4 @@
-package io.moldau.broker.tier;
+package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;

@@ -1,4 +1,4 @@
-package io.moldau.broker.tier;
+package io.moldau.broker.component.tier;
 
 import io.moldau.common.Uuid;
 /// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written

@@ -1,4 +1,4 @@
-package io.moldau.broker.tier;
+package io.moldau.broker.component.tier;
 
 import io.moldau.broker.replica.PartitionTier;
 import io.moldau.common.ApiException;

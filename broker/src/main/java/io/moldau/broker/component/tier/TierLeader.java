@@ -1,9 +1,9 @@
-package io.moldau.broker.tier;
+package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition;
-import io.moldau.broker.tier.TierManifest.Piece;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.retention.RetentionPolicy;
