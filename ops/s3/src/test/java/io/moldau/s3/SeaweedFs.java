@@ -49,6 +49,8 @@ public final class SeaweedFs implements AutoCloseable {
                 "-ip=127.0.0.1",
                 "-ip.bind=127.0.0.1",
                 "-master.telemetry=false",
+                "-master.peers=none",
+                "-master.electionTimeout=1s",
                 "-master.volumeSizeLimitMB=1024",
                 "-volume.max=100",
                 "-volume.preStopSeconds=0",

@@ -6,6 +6,7 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.s3.SeaweedFs;
 import io.moldau.testing.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,37 +39,31 @@ class S3IT {
     void aTieredTopicIsReadBackedUpAndRestored() throws Exception {
         try (var s3 = new SeaweedFs(folder.resolve("s3"))) {
             var options = new ArrayList<String>();
-            s3.nodeSettings().forEach((key, value) -> options.addAll(List.of("-o", key + "=" + value)));
-            options.addAll(List.of("-o", "moldau.backup.url=s3://moldau/backup"));
-            assertThat(Ran.moldau(words(options, "store", "check")).succeeded()).contains("All operations work");
+            s3.nodeSettings().forEach((key, value) -> options.add(key + "=" + value));
+            options.add("moldau.backup.url=s3://moldau/backup");
+            Path file = Files.write(folder.resolve("server.properties"), options);
+            assertThat(Ran.moldau("store", "check", file.toString()).succeeded())
+                    .contains("All operations work");
 
             var tiered = new ArrayList<>(options);
-            for (String setting : List.of(
+            tiered.addAll(List.of(
                     "moldau.store.url=s3://moldau/tier",
                     "remote.log.storage.system.enable=true",
                     "remote.log.manager.task.interval.ms=200",
                     "log.retention.check.interval.ms=200",
-                    "log.initial.task.delay.ms=0")) {
-                tiered.addAll(List.of("-o", setting));
-            }
-            try (var node = NodeProcess.start(folder.resolve("first"), words(tiered))) {
+                    "log.initial.task.delay.ms=0"));
+            try (var node = NodeProcess.start(folder.resolve("first"), tiered.toArray(String[]::new))) {
                 write(node.bootstrap());
                 assertThat(read(node.bootstrap())).isEqualTo(VALUES);
                 Ran.command("backup", "create", "-b", node.bootstrap()).succeeded();
                 assertThat(node.output()).doesNotContain(SeaweedFs.SECRET, SeaweedFs.KEY_ID);
             }
 
-            try (var node = NodeProcess.start(folder.resolve("second"), words(options))) {
+            try (var node = NodeProcess.start(folder.resolve("second"), options.toArray(String[]::new))) {
                 Ran.command("backup", "restore", "-b", node.bootstrap()).succeeded();
                 assertThat(read(node.bootstrap())).isEqualTo(VALUES);
             }
         }
-    }
-
-    private static String[] words(List<String> options, String... command) {
-        var words = new ArrayList<>(List.of(command));
-        words.addAll(options);
-        return words.toArray(String[]::new);
     }
 
     private static void write(String servers) throws Exception {
