@@ -1,7 +1,6 @@
 package io.moldau.broker;
 
 import io.moldau.broker.api.controller.StoreCheck;
-import io.moldau.broker.backup.CutService;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
@@ -14,6 +13,7 @@ import io.moldau.broker.component.Publishers.Phase;
 /// Public for the simulator; no API.
 import io.moldau.broker.component.admin.AdminComponent;
 import io.moldau.broker.component.backup.BackupComponent;
+import io.moldau.broker.component.backup.CutService;
 import io.moldau.broker.component.coordinators.CoordinatorBase;
 import io.moldau.broker.component.coordinators.GroupComponent;
 import io.moldau.broker.component.coordinators.ShareStateComponent;

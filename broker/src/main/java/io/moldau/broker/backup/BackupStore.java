@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// each running or interrupted backup. `data/` has pieces and pages, which are never overwritten. Each cluster writes
 /// only below its own incarnation.
 public record BackupStore(ObjectStore objects) {
-    static final String CUTS = "cuts/";
-    static final String RUNNING = "running/";
-    static final String DATA = "data/";
-    static final String PAGE_SUFFIX = ".page";
+    public static final String CUTS = "cuts/";
+    public static final String RUNNING = "running/";
+    public static final String DATA = "data/";
+    public static final String PAGE_SUFFIX = ".page";
 
     private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 1, 32 << 20);
     private static final ObjectFormat PAGE = new ObjectFormat("page of pieces", 0x4D42_5047, 1, 1 << 20);
@@ -40,14 +40,14 @@ public record BackupStore(ObjectStore objects) {
         return names(CUTS, "");
     }
 
-    List<CutName> names(String area, String prefix) throws StoreException {
+    public List<CutName> names(String area, String prefix) throws StoreException {
         var names = new ArrayList<CutName>();
         objects.forEach(area + prefix, entry -> names.add(name(area, entry.key())));
         return names;
     }
 
     @Nullable
-    CutName newest(String area, String source) throws StoreException {
+    public CutName newest(String area, String source) throws StoreException {
         List<ObjectStore.Entry> first = objects.list(area + source + "/", "", 1);
         return first.isEmpty() ? null : name(area, first.getFirst().key());
     }
@@ -86,38 +86,38 @@ public record BackupStore(ObjectStore objects) {
         return read(CUTS, name);
     }
 
-    SavedCut read(String area, CutName name) throws StoreException {
+    public SavedCut read(String area, CutName name) throws StoreException {
         return parse(CUT, area + name.path(), SavedCut.parser());
     }
 
-    void write(String area, CutName name, SavedCut cut) throws StoreException {
+    public void write(String area, CutName name, SavedCut cut) throws StoreException {
         CUT.put(objects, area + name.path(), cut.toByteArray());
     }
 
-    boolean exists(String area, CutName name) throws StoreException {
+    public boolean exists(String area, CutName name) throws StoreException {
         return !objects.list(area + name.path(), "", 1).isEmpty();
     }
 
-    void delete(String area, CutName name) throws StoreException {
+    public void delete(String area, CutName name) throws StoreException {
         objects.delete(List.of(area + name.path()));
     }
 
-    static String prefix(String source, Id topicId, int partition) {
+    public static String prefix(String source, Id topicId, int partition) {
         return DATA + source + "/" + MetadataRecords.uuid(topicId) + "/" + partition + "/";
     }
 
-    static String prefix(String source, SavedChain chain) {
+    public static String prefix(String source, SavedChain chain) {
         return prefix(source, chain.getTopicId(), chain.getPartition());
     }
 
-    void writePage(String key, SavedPage page) throws StoreException {
+    public void writePage(String key, SavedPage page) throws StoreException {
         PAGE.put(objects, key, page.toByteArray());
     }
 
     /// The pieces with records of the chain from `offset` on, in order.
     ///
     /// @param pages receives the key of each page that is read
-    List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Consumer<String> pages)
+    public List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Consumer<String> pages)
             throws StoreException {
         var pieces = new ArrayList<SavedRange>();
         SavedPage page = chain.getNewest();
@@ -134,7 +134,7 @@ public record BackupStore(ObjectStore objects) {
         }
     }
 
-    List<PieceIndex.Chunk> chunks(String prefix, SavedRange piece) throws StoreException {
+    public List<PieceIndex.Chunk> chunks(String prefix, SavedRange piece) throws StoreException {
         PieceIndex index = Pieces.index(objects, prefix + piece.getName());
         if (index.baseOffset() != piece.getBaseOffset()
                 || index.endOffset() != piece.getEndOffset()
@@ -146,7 +146,7 @@ public record BackupStore(ObjectStore objects) {
     }
 
     /// The verified batches of a chunk.
-    ByteBuffer batches(String prefix, SavedRange piece, PieceIndex.Chunk chunk) throws StoreException {
+    public ByteBuffer batches(String prefix, SavedRange piece, PieceIndex.Chunk chunk) throws StoreException {
         ByteBuffer batches = ByteBuffer.allocate(chunk.size());
         Pieces.read(objects, prefix + piece.getName(), chunk, batches);
         return batches.flip();

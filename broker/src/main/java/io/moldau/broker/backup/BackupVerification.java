@@ -55,7 +55,11 @@ public final class BackupVerification {
         }
     }
 
-    private void noting(String subject, Steps.Action check) throws StoreException {
+    private interface Check {
+        void run() throws StoreException;
+    }
+
+    private void noting(String subject, Check check) throws StoreException {
         try {
             check.run();
         } catch (StoreException e) {

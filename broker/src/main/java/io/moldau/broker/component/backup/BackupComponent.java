@@ -1,12 +1,6 @@
 package io.moldau.broker.component.backup;
 
-import io.moldau.broker.backup.BackupContext;
-import io.moldau.broker.backup.BackupRun;
 import io.moldau.broker.backup.BackupStore;
-import io.moldau.broker.backup.CutService;
-import io.moldau.broker.backup.ReplicaLoader;
-import io.moldau.broker.backup.RestoreRun;
-import io.moldau.broker.backup.Steps;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;

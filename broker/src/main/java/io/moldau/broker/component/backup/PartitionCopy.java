@@ -1,5 +1,6 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
+import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;

@@ -1,7 +1,9 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
-import io.moldau.broker.backup.CutAttempt.Key;
-import io.moldau.broker.backup.CutAttempt.Target;
+import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutName;
+import io.moldau.broker.component.backup.CutAttempt.Key;
+import io.moldau.broker.component.backup.CutAttempt.Target;
 import io.moldau.broker.coordinator.share.ShareStateTopic;
 import io.moldau.common.ApiException;
 import io.moldau.log.store.StoreException;

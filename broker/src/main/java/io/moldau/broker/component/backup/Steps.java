@@ -1,4 +1,4 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;

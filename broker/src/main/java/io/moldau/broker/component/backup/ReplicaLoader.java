@@ -1,5 +1,6 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
+import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerOutcome;
 import io.moldau.broker.replica.FollowerTerm;

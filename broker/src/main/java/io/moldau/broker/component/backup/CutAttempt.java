@@ -1,4 +1,4 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;

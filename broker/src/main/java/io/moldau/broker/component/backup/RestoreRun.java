@@ -1,5 +1,7 @@
-package io.moldau.broker.backup;
+package io.moldau.broker.component.backup;
 
+import io.moldau.broker.backup.BackupStore;
+import io.moldau.broker.backup.CutName;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.store.StoreException;
