@@ -540,6 +540,15 @@ groups:
           summary: "{{ $labels.instance }} cannot connect to a running broker"
           description: "A crash of that broker is noticed only after broker.session.timeout.ms. Let the controllers reach its inter-broker listener. `/ready` has the details."
           runbook_url: "ops/docs/operations.md#moldaubrokerlistenerunreachable"
+      - alert: MoldauStoreErrors
+        expr: "increase(moldau_store_errors_total[5m]) > 0"
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Requests of {{ $labels.instance }} to its {{ $labels.store }} store keep failing ({{ $labels.kind }})"
+          description: "Its log has the cause. Run `moldau store check` with its settings."
+          runbook_url: "ops/docs/operations.md#moldaustoreerrors"
       - alert: MoldauTierStoreUnusable
         expr: "moldau_hazards{kind=\"tier_store_unusable\"} > 0"
         for: 5m

@@ -1460,3 +1460,26 @@ tests:
               summary: "a:9644 ignores a stored setting that it cannot read"
               description: "Set a valid value or delete the setting. `/ready` has the details."
               runbook_url: "ops/docs/operations.md#moldauunreadablesetting"
+  - interval: 30s
+    name: MoldauStoreErrors
+    input_series:
+      - series: "moldau_store_errors_total{store=\"tier\",kind=\"denied\",instance=\"a:9644\"}"
+        values: "0x4 1+1x40"
+      - series: "moldau_store_errors_total{store=\"tier\",kind=\"denied\",instance=\"b:9644\"}"
+        values: "0x4 1x40"
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MoldauStoreErrors
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: MoldauStoreErrors
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              store: "tier"
+              kind: "denied"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "Requests of a:9644 to its tier store keep failing (denied)"
+              description: "Its log has the cause. Run `moldau store check` with its settings."
+              runbook_url: "ops/docs/operations.md#moldaustoreerrors"
