@@ -132,6 +132,21 @@ final class LogClosing {
         }
     }
 
+    /// Renames the directory of a log that was closed or abandoned. Readers that are still in it fail as after a deletion.
+    void renameClosed(String newName) throws IOException {
+        content.lock();
+        try {
+            var target = home.renameForDeletion(newName);
+            if (target != null) {
+                for (var segment : content.state().segments()) {
+                    segment.movedTo(target);
+                }
+            }
+        } finally {
+            content.unlock();
+        }
+    }
+
     private void announceDeletion() {
         try {
             home.beforeDeletion();

@@ -700,6 +700,11 @@ public final class PartitionLog implements ScrubbedLog {
         closing().abandon();
     }
 
+    /// Renames the partition's directory after [#close] or [#abandon], for another log to take over.
+    public void renameClosed(String newName) throws IOException {
+        closing().renameClosed(newName);
+    }
+
     /// Renames the partition's directory; nothing can be appended any more. The caller deletes it later.
     ///
     /// @return the new name, null if there never was a directory

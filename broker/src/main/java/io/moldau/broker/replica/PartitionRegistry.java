@@ -1,5 +1,8 @@
 package io.moldau.broker.replica;
 
+import java.util.Objects;
+import java.util.TreeMap;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -52,6 +55,8 @@ public final class PartitionRegistry implements AutoCloseable {
     private volatile LogRemovals removals;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
+    /// The logs that are on their way to the trash, by their names there.
+    private final Map<TopicPartition, TopicPartition> trashing = new ConcurrentHashMap<>();
     /// Has all of them that this node leads for other replicas.
     private final Set<TopicPartition> followed = ConcurrentHashMap.newKeySet();
     /// Those of them that have changed since their last check, or have a follower that lags.
@@ -300,6 +305,7 @@ public final class PartitionRegistry implements AutoCloseable {
             return null;
         }
         removals.finish(id.topicPartition());
+        finishTrashing(TrashNames.of(id.topicId(), id.partition()));
         if (isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
             hosted.put(
@@ -373,7 +379,48 @@ public final class PartitionRegistry implements AutoCloseable {
         remove(partition, logs::setAside);
     }
 
-    private void remove(TopicPartition partition, Consumer<TopicPartition> files) {
+    /// As [#delete], but the log moves to the trash. Also for a log that no replica has opened.
+    void trash(TopicPartition partition, Uuid topicId) {
+        TopicPartition name = TrashNames.of(topicId, partition.partition());
+        if (trashing.putIfAbsent(name, partition) != null) {
+            return;
+        }
+        Consumer<TopicPartition> move = _ -> {
+            try {
+                logs.trash().add(partition);
+            } finally {
+                trashing.remove(name);
+            }
+        };
+        if (!remove(partition, move)) {
+            removals.finish(partition);
+            removals.add(partition, () -> removeFiles(partition, move));
+        }
+    }
+
+    private void finishTrashing(TopicPartition name) {
+        TopicPartition partition = trashing.get(name);
+        if (partition != null) {
+            removals.finish(partition);
+        }
+        removals.finish(name);
+    }
+
+    /// The topic ids of the logs that are in the trash or on their way, by their names there.
+    Map<TopicPartition, Uuid> trashed() {
+        var all = new TreeMap<TopicPartition, Uuid>();
+        trashing.keySet().forEach(name -> all.put(name, Objects.requireNonNull(TrashNames.topicId(name.topic()))));
+        logs.trash().logs().forEach(log -> all.put(log.topicPartition(), log.topicId()));
+        return all;
+    }
+
+    /// Deletes a log of the trash, or sets it aside. Removals run in order, so the log has arrived by then.
+    void dropTrashed(TopicPartition name, boolean delete) {
+        removals.add(name, () -> removeFiles(name, delete ? logs.trash()::purge : logs.trash()::setAside));
+    }
+
+    /// @return whether the replica was online, so that `files` is called
+    private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
         followed.remove(partition);
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
@@ -384,6 +431,7 @@ public final class PartitionRegistry implements AutoCloseable {
                 removeFiles(partition, files);
             });
         }
+        return gone instanceof HostedPartition.Online;
     }
 
     private static void removeFiles(TopicPartition partition, Consumer<TopicPartition> files) {

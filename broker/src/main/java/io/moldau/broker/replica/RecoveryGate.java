@@ -106,9 +106,14 @@ public final class RecoveryGate implements MetadataPublisher {
 
     private Set<TopicPartition> pending(MetadataImage image) {
         var pending = new HashSet<TopicPartition>();
-        for (var partition : recovery.pending()) {
-            if (image.topics().partition(partition) != null) {
-                pending.add(partition);
+        for (var log : recovery.pendingLogs()) {
+            if (image.topics().partition(log.topicPartition()) != null) {
+                pending.add(log.topicPartition());
+            }
+            // The topic may have been undeleted under another name.
+            var topic = image.topics().topic(log.topicId());
+            if (topic != null && topic.partition(log.partition()) != null) {
+                pending.add(new TopicPartition(topic.name(), log.partition()));
             }
         }
         return pending;

@@ -84,6 +84,10 @@ public final class StrayLogs implements MetadataPublisher {
         }
         Set<Uuid> deletedTopics = Set.copyOf(newImage.history().deletedTopics());
         for (PartitionLog log : strays) {
+            PartitionRegistration trashed = newImage.trash().partition(log.topicId(), log.topicPartition().partition());
+            if (trashed != null && trashed.replicas().contains(localId)) {
+                continue; // It is for TrashedLogs.
+            }
             boolean keep = newImage.isRecoveryUnfinished()
                     || (!deletedTopics.contains(log.topicId()) && !wasMovedAway(log, newImage));
             LOG.warn(
@@ -106,7 +110,7 @@ public final class StrayLogs implements MetadataPublisher {
 
     private boolean wasMovedAway(PartitionLog log, MetadataImage image) {
         PartitionRegistration partition =
-                image.topics().partition(log.topicId(), log.topicPartition().partition());
+                image.liveOrTrashed(log.topicId(), log.topicPartition().partition());
         return partition != null
                 && metadataIsNewer.test(log.logDir(), image)
                 && RemovedReplicas.areRedundant(image, partition);

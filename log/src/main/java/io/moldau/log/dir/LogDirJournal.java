@@ -1,5 +1,6 @@
 package io.moldau.log.dir;
 
+import java.util.List;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.disk.FileFormat;
@@ -343,6 +344,41 @@ final class LogDirJournal {
             logs.remove(partition);
         }
         force();
+    }
+
+    /// Records a log under a second name, before its folder gets that name. Durable on return.
+    void copy(TopicPartition from, TopicPartition to, Uuid topicId) throws IOException {
+        synchronized (this) {
+            // A start must find the two entries together, so the log is known by then.
+            var log = logs.computeIfAbsent(from, _ -> new RememberedLog(topicId));
+            appendTwice(frame(STATE, out -> writeState(out, to, log)));
+            logs.put(to, log);
+        }
+        force();
+    }
+
+    synchronized @Nullable LogSummary summary(TopicPartition partition) {
+        var log = logs.get(partition);
+        return log == null ? null : log.summary(!notesMayBeMissing);
+    }
+
+    /// A crash during a move into or out of the trash leaves two entries for one folder. Drops the one without it.
+    synchronized void finishRenames() {
+        if (logs.keySet().stream().allMatch(name -> TrashNames.topicId(name.topic()) == null)) {
+            return;
+        }
+        for (var entry : List.copyOf(logs.entrySet())) {
+            var name = entry.getKey();
+            var twin = TrashNames.of(entry.getValue().topicId, name.partition());
+            if (twin.equals(name) || !logs.containsKey(twin)) {
+                continue;
+            }
+            if (!storage.exists(logDir.resolve(twin.toString()))) {
+                logs.remove(twin);
+            } else if (!storage.exists(logDir.resolve(name.toString()))) {
+                logs.remove(name);
+            }
+        }
     }
 
     /// For notes of which nothing else remains: one of the two survives any damage in one place.

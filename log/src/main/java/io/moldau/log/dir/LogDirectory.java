@@ -112,6 +112,7 @@ final class LogDirectory implements LogJournal {
             long markerMs = marker.isPresent() ? storage.lastModifiedMs(markerFile) : -1;
             var remembered = LogDirJournal.read(storage, path, markerMs);
             var journal = remembered != null ? remembered : LogDirJournal.empty(storage, path);
+            journal.finishRenames();
             var summaries = new LinkedHashMap<>(journal.summaries());
             var leftovers = adoptDirectories(storage, path, journal, summaries, marker.isPresent());
             space.withRoom(() -> {
@@ -325,6 +326,47 @@ final class LogDirectory implements LogJournal {
         openJournal().saved(log.topicPartition(), summary);
         openJournal().dirty(log.topicPartition(), log.topicId());
         openJournal().settle();
+    }
+
+    /// Gives a closed log's folder and journal entry another name.
+    ///
+    /// @param closed what closing the log returned
+    /// @return what is remembered under the new name
+    /// @throws ApiException if there is no space or file descriptor for it; nothing is renamed then
+    @Nullable
+    LogSummary rename(PartitionLog log, @Nullable LogSummary closed, TopicPartition name) {
+        var from = log.topicPartition();
+        try {
+            space.withRoom(() -> {
+                if (closed != null) {
+                    openJournal().saved(from, closed);
+                }
+                openJournal().copy(from, name, log.topicId());
+                return log;
+            });
+        } catch (IOException e) {
+            throw unlessFull("Renaming the log of " + from + " failed", e);
+        }
+        try {
+            long cleanedUpTo = cleaned.get(from);
+            space.withRoom(() -> {
+                log.renameClosed(name.toString());
+                return log;
+            });
+            beforeDeletion(log);
+            if (cleanedUpTo >= 0) {
+                cleaned.put(name, cleanedUpTo);
+            }
+            return openJournal().summary(name);
+        } catch (IOException e) {
+            // Only a start can tell which name the folder has.
+            throw fail("Renaming the log of " + from + " failed", e);
+        }
+    }
+
+    @Nullable
+    LogSummary summary(PartitionLog log) {
+        return journal == null ? null : journal.summary(log.topicPartition());
     }
 
     private LogDirJournal openJournal() throws IOException {

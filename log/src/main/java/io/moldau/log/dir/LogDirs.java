@@ -1,5 +1,6 @@
 package io.moldau.log.dir;
 
+import java.util.stream.Stream;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
@@ -78,6 +79,7 @@ public final class LogDirs implements AutoCloseable {
     private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
     private final StrayFolders strayFolders;
+    private final LogTrash trash;
     /// Where partitions are to be that are not here yet (KIP-113).
     private final Map<TopicPartition, Path> preferred;
 
@@ -95,6 +97,7 @@ public final class LogDirs implements AutoCloseable {
         this.runMarks = new RunMarks(storage, List.of());
         this.strayFolders = new StrayFolders(storage, environment.time());
         this.moves = new LogDirMoves(new Directories(), environment);
+        this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
             @Override
             protected boolean removeEldestEntry(Map.Entry<TopicPartition, Path> eldest) {
@@ -103,7 +106,22 @@ public final class LogDirs implements AutoCloseable {
         });
     }
 
-    private final class Directories implements LogDirMoves.Directories {
+    private final class Directories implements LogDirMoves.Directories, LogTrash.Owner {
+        @Override
+        public void cancelMove(TopicPartition partition) {
+            moves.cancel(partition);
+        }
+
+        @Override
+        public void deleteFiles(PartitionLog log) {
+            LogDirs.this.deleteFiles(log, 0);
+        }
+
+        @Override
+        public void setFilesAside(PartitionLog log) {
+            LogDirs.this.setFilesAside(log);
+        }
+
         @Override
         public LogDirectory at(Path path) {
             return directoryAt(path);
@@ -197,6 +215,7 @@ public final class LogDirs implements AutoCloseable {
             throw new IOException("No log directory can be used: " + directories, failure);
         }
         dirs.runMarks = new RunMarks(storage, dirs.directories);
+        dirs.trash.adopt();
         dirs.resumeMoves();
         dirs.recovery = dirs.beginRecovery(runner);
         return dirs;
@@ -375,10 +394,11 @@ public final class LogDirs implements AutoCloseable {
     }
 
     /// The partition's log; a new one gets no files before its first append. If there is one of another topic
-    /// with the same name, it is set aside.
+    /// with the same name, it is set aside. One that is in the [trash][#trash] is taken back.
     ///
     /// @throws StorageException if the directory it is in, or every directory, is offline
     public PartitionLog getOrCreate(TopicIdPartition partition, LogConfig logConfig) {
+        trash.prepare(partition, logConfig);
         var existing = logs.get(partition.topicPartition());
         if (existing != null) {
             if (existing.topicId().equals(partition.topicId())
@@ -467,6 +487,11 @@ public final class LogDirs implements AutoCloseable {
 
     public boolean isCordoned(Path directory) {
         return cordoned.contains(directory);
+    }
+
+    /// The logs of deleted topics. They are not among [#logs].
+    public LogTrash trash() {
+        return trash;
     }
 
     /// The partitions that move between directories.
@@ -605,6 +630,12 @@ public final class LogDirs implements AutoCloseable {
                 .toList();
     }
 
+    private List<PartitionLog> withTrashIn(LogDirectory directory) {
+        return Stream.concat(logs.values().stream(), trash.logs().stream())
+                .filter(log -> log.logDir().equals(directory.path()))
+                .toList();
+    }
+
     // ---- upkeep
 
     /// The upkeep of these logs, for whoever runs it.
@@ -679,7 +710,7 @@ public final class LogDirs implements AutoCloseable {
     }
 
     void writeOffsetCheckpoints() {
-        eachUnlessFull(directory -> directory.writeOffsetCheckpoints(logsIn(directory)));
+        eachUnlessFull(directory -> directory.writeOffsetCheckpoints(withTrashIn(directory)));
     }
 
     private void eachUnlessFull(Consumer<LogDirectory> step) {
@@ -738,8 +769,9 @@ public final class LogDirs implements AutoCloseable {
         recovery.stop();
         moves.close();
         for (var directory : directories) {
-            directory.close(logsIn(directory), brokerEpoch, recovery::isPending);
+            directory.close(withTrashIn(directory), brokerEpoch, recovery::isPending);
         }
+        trash.clear();
         logs.clear();
     }
 
@@ -748,8 +780,9 @@ public final class LogDirs implements AutoCloseable {
         recovery.stop();
         moves.close();
         for (var directory : directories) {
-            directory.abandon(logsIn(directory));
+            directory.abandon(withTrashIn(directory));
         }
+        trash.clear();
         logs.clear();
     }
 

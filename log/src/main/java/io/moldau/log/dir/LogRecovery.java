@@ -1,5 +1,6 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
@@ -204,6 +205,15 @@ public final class LogRecovery {
     /// A copy.
     public Set<TopicPartition> pending() {
         return Set.copyOf(pending);
+    }
+
+    /// [#pending], with the topic ids that the logs have.
+    public List<TopicIdPartition> pendingLogs() {
+        return inDoubt.values().stream()
+                .flatMap(List::stream)
+                .filter(log -> pending.contains(log.topicPartition()))
+                .map(log -> new TopicIdPartition(log.topicId(), log.topicPartition()))
+                .toList();
     }
 
     public boolean isDone() {

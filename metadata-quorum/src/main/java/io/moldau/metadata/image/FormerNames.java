@@ -20,6 +20,10 @@ public record FormerNames(HashPMap<String, PMap<Uuid, Long>> byName, HashPMap<Uu
 
     private static final int MAX_NAMES_OF_A_TOPIC = 4;
 
+    public boolean isEmpty() {
+        return byId.isEmpty();
+    }
+
     /// The topics that were deleted under this name, with the time.
     public PMap<Uuid, Long> of(String name) {
         return byName.getOrDefault(name, HashTreePMap.empty());

@@ -229,6 +229,11 @@ public final class MetadataDelta {
         touchedConfigs.add(resource);
     }
 
+    /// Whether a topic was undeleted or purged.
+    public boolean anyLeftTrash() {
+        return touchedTrash.stream().anyMatch(id -> !trash.contains(id));
+    }
+
     /// Topics that may have entered or left the trash.
     public Set<Uuid> touchedTrash() {
         return Collections.unmodifiableSet(touchedTrash);

@@ -1,5 +1,7 @@
 package io.moldau.metadata.image;
 
+import org.jspecify.annotations.Nullable;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.record.MetadataRecord;
@@ -59,6 +61,16 @@ public record MetadataImage(
                 MetadataHistory.EMPTY,
                 TrashImage.EMPTY,
                 TiersImage.EMPTY);
+    }
+
+    /// Whether the topic exists or can be undeleted.
+    public boolean hasLiveOrTrashed(Uuid topicId) {
+        return topics.topic(topicId) != null || trash.contains(topicId);
+    }
+
+    public @Nullable PartitionRegistration liveOrTrashed(Uuid topicId, int partition) {
+        PartitionRegistration live = topics.partition(topicId, partition);
+        return live != null ? live : trash.partition(topicId, partition);
     }
 
     public long offset() {

@@ -1,5 +1,6 @@
 package io.moldau.broker.component.replicas;
 
+import io.moldau.broker.replica.TrashedLogs;
 import io.moldau.broker.api.metadata.AlterReplicaLogDirsHandler;
 import io.moldau.broker.api.metadata.DescribeLogDirsHandler;
 import io.moldau.broker.component.Component;
@@ -215,6 +216,7 @@ public final class ReplicaComponent implements Component {
         registrar.addToHeartbeats(leaderless::addTo);
         publishers.add(
                 Publishers.Phase.REPLICAS,
+                new TrashedLogs(partitions, logs),
                 new StrayLogs(config.nodeId(), logs, seen::isCoveredBy),
                 new PartitionChangesPublisher(partitions, this::topicSettings),
                 assignments,

@@ -1,5 +1,7 @@
 package io.moldau.broker.coordinator.group;
 
+import java.util.function.Supplier;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
@@ -79,6 +81,7 @@ final class CommittedOffsets {
     /// Deleted topics whose offsets have no committed tombstones yet. Those offsets are not served.
     private final Set<Uuid> deletedTopics = new HashSet<>();
 
+    private final Supplier<MetadataImage> image;
     private long commits;
 
     CommittedOffsets(
@@ -86,7 +89,9 @@ final class CommittedOffsets {
             GroupTable groups,
             ClassicGroups classic,
             GroupCoordinatorConfig config,
-            ShardMemory memory) {
+            ShardMemory memory,
+            Supplier<MetadataImage> image) {
+        this.image = image;
         this.memory = memory;
         this.weighOffsets = TimelineMap.weighing(memory, GroupWeights::ofOffset);
         this.weighPending = TimelineMap.weighing(
@@ -95,6 +100,10 @@ final class CommittedOffsets {
         this.groups = groups;
         this.classic = classic;
         this.config = config;
+    }
+
+    private TrashedOffsets trash() {
+        return new TrashedOffsets(image.get(), Map.of());
     }
 
     // ---- commit ----
@@ -134,6 +143,7 @@ final class CommittedOffsets {
                                 transactional,
                                 context.apiVersion());
                 if (error == Errors.NONE) {
+                    keepReplaced(request.groupId(), topic.name(), partition.partitionIndex(), topic.topicId(), out);
                     out.write(GroupRecords.offset(
                             request.groupId(),
                             new TopicPartition(topic.name(), partition.partitionIndex()),
@@ -154,6 +164,18 @@ final class CommittedOffsets {
             response.topics().add(topicResponse);
         }
         out.then(Completion.answer(reply, response, error -> commitError(request, commitStoreError(error))));
+    }
+
+    /// A commit in a new topic may come before the offset of the deleted topic of that name has moved away.
+    private void keepReplaced(String groupId, String topic, int index, Uuid topicId, CoordinatorResult.Builder out) {
+        if (image.get().trash().formerNames().isEmpty()) {
+            return;
+        }
+        var key = new TopicPartition(topic, index);
+        var replaced = get(groupId, key);
+        if (replaced != null && !replaced.topicId().equals(topicId) && trash().isKeptAway(key, replaced)) {
+            trash().hide(groupId, key, replaced, out);
+        }
     }
 
     /// A commit that only moves offsets which the group has is never refused, unless it is pending beside them.
@@ -278,6 +300,10 @@ final class CommittedOffsets {
         if (request.topics() == null) {
             return ofGroup == null ? response : fetchAll(response, ofGroup, committedOnly, requireStable);
         }
+        var trash = trash();
+        var visible = ofGroup == null || !trash.mayBeMisplaced()
+                ? null
+                : trash.visible(committedOnly ? ofGroup.committedEntries() : ofGroup.entries());
         for (var topic : request.topics()) {
             var topicResponse =
                     new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.topicId());
@@ -285,6 +311,9 @@ final class CommittedOffsets {
                 var partition = new TopicPartition(topic.name(), index);
                 var offset =
                         ofGroup == null ? null : committedOnly ? ofGroup.committed(partition) : ofGroup.get(partition);
+                if (visible != null) {
+                    offset = visible.get(partition);
+                }
                 topicResponse.partitions().add(row(request.groupId(), partition, offset, requireStable));
             }
             response.topics().add(topicResponse);
@@ -299,7 +328,7 @@ final class CommittedOffsets {
             boolean requireStable) {
         var byTopic = new LinkedHashMap<String, OffsetFetchResponseTopics>();
         var entries = committedOnly ? ofGroup.committedEntries() : ofGroup.entries();
-        for (var entry : entries) {
+        for (var entry : trash().visible(entries).entrySet()) {
             byTopic.computeIfAbsent(entry.getKey().topic(), name -> new OffsetFetchResponseTopics().setName(name))
                     .partitions()
                     .add(row(response.groupId(), entry.getKey(), entry.getValue(), requireStable));
@@ -315,7 +344,7 @@ final class CommittedOffsets {
                 .setCommittedOffset(INVALID_OFFSET)
                 .setCommittedLeaderEpoch(NO_EPOCH)
                 .setMetadata("");
-        if (requireStable && isPending(groupId, partition)) {
+        if (requireStable && isUnstable(groupId, partition)) {
             return row.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
         }
         if (offset == null || deletedTopics.contains(offset.topicId())) {
@@ -324,6 +353,30 @@ final class CommittedOffsets {
         return row.setCommittedOffset(offset.offset())
                 .setCommittedLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata());
+    }
+
+    /// As [#isPending], for the topic that has the name now.
+    private boolean isUnstable(String groupId, TopicPartition partition) {
+        var trash = trash();
+        if (!trash.mayBeMisplaced()) {
+            return isPending(groupId, partition);
+        }
+        for (var ofProducer : pendingOf(groupId).values()) {
+            var here = ofProducer.get(partition);
+            if (here != null && !trash.isKeptAway(partition, here.offset())) {
+                return true;
+            }
+            var topic = image.get().topics().topic(partition.topic());
+            var former = topic == null ? null : image.get().trash().formerNames().byId().get(topic.id());
+            for (var name : former == null ? Set.<String>of() : former.keySet()) {
+                var key = new TopicPartition(name, partition.partition());
+                var there = ofProducer.get(key);
+                if (there != null && partition.equals(trash.home(key, there.offset()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     // ---- delete and expire ----
@@ -391,7 +444,8 @@ final class CommittedOffsets {
         boolean allExpired = !isAnythingPending(group.groupId());
         for (var entry : ofGroup.entries()) {
             if (isExpired(group, entry.getKey(), entry.getValue(), nowMs)
-                    && !isPending(group.groupId(), entry.getKey())) {
+                    && !isPending(group.groupId(), entry.getKey())
+                    && !trash().isKeptAway(entry.getKey(), entry.getValue())) {
                 out.write(GroupRecords.offsetTombstone(group.groupId(), entry.getKey()));
             } else {
                 allExpired = false;
@@ -438,6 +492,7 @@ final class CommittedOffsets {
                             && (offset.topicId().equals(Uuid.ZERO)
                                     || offset.topicId().equals(deleted));
                 },
+                new TrashedOffsets(image.get(), topics),
                 out);
     }
 
@@ -452,11 +507,15 @@ final class CommittedOffsets {
                             || (!offset.topicId().equals(Uuid.ZERO)
                                     && !offset.topicId().equals(id));
                 },
+                trash(),
                 out);
     }
 
     /// Removes orphaned offsets, committed or pending in a transaction, and tries again until they are gone.
-    private void removeIf(BiPredicate<TopicPartition, CommittedOffset> isOrphan, CoordinatorResult.Builder out) {
+    /// Those of topics that are in the trash or were undeleted are moved instead.
+    private void removeIf(
+            BiPredicate<TopicPartition, CommittedOffset> isOrphan, TrashedOffsets trash, CoordinatorResult.Builder out) {
+        boolean moving = false;
         var groupIds = new LinkedHashSet<>(offsets.keySet());
         groupIds.addAll(pending.keySet());
         var found = new HashSet<Uuid>();
@@ -465,7 +524,9 @@ final class CommittedOffsets {
             var orphans = new LinkedHashMap<TopicPartition, Uuid>();
             var valid = new HashSet<TopicPartition>();
             forEachOffset(groupId, (partition, offset) -> {
-                if (isOrphan.test(partition, offset)) {
+                boolean kept = TrashedOffsets.isHidden(partition)
+                        || (trash.mayBeMisplaced() && trash.home(partition, offset) != null);
+                if (!kept && isOrphan.test(partition, offset)) {
                     orphans.put(partition, offset.topicId());
                 } else {
                     valid.add(partition);
@@ -481,13 +542,26 @@ final class CommittedOffsets {
                     out.write(GroupRecords.offsetTombstone(groupId, partition));
                 }
             });
+            moving |= move(groupId, trash, out);
         }
-        if (!found.isEmpty()) {
+        if (!found.isEmpty() || moving) {
             deletedTopics.addAll(found);
             deletedTopics.remove(Uuid.ZERO);
             found.removeAll(postponed);
-            out.then(new OrphanRemoval(() -> deletedTopics.removeAll(found), postponed.isEmpty()));
+            out.then(new OrphanRemoval(() -> deletedTopics.removeAll(found), postponed.isEmpty() && !moving));
         }
+    }
+
+    /// @return whether to look again
+    private boolean move(String groupId, TrashedOffsets trash, CoordinatorResult.Builder out) {
+        var ofGroup = offsets.get(groupId);
+        boolean again = ofGroup != null && trash.move(groupId, ofGroup.entries(), key -> isPending(groupId, key), out);
+        for (var ofProducer : pendingOf(groupId).values()) {
+            for (var entry : ofProducer.entries()) {
+                again |= trash.isKeptAway(entry.getKey(), entry.getValue().offset());
+            }
+        }
+        return again;
     }
 
     private void forEachOffset(String groupId, BiConsumer<TopicPartition, CommittedOffset> action) {
@@ -617,7 +691,7 @@ final class CommittedOffsets {
             return List.of();
         }
         var found = new ArrayList<GroupCensus.Offset>();
-        for (var entry : ofGroup.committedEntries()) {
+        for (var entry : trash().visible(ofGroup.committedEntries()).entrySet()) {
             var partition = entry.getKey();
             var offset = entry.getValue();
             found.add(new GroupCensus.Offset(

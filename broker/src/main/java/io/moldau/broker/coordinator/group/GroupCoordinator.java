@@ -488,13 +488,19 @@ public final class GroupCoordinator {
     /// This node leads the partition. Topics that went while its shard was elsewhere, or this node down, take their
     /// offsets with them once it is loaded.
     void elected(int partition, int leaderEpoch) {
-        runtime.elected(
-                partition,
-                leaderEpoch,
-                shard -> shard.removeOrphanedOffsets(name -> {
-                    var topic = image.get().topics().topic(name);
-                    return topic == null ? null : topic.id();
-                }));
+        runtime.elected(partition, leaderEpoch, this::removeOrphanedOffsets);
+    }
+
+    /// Topics were undeleted or purged.
+    void onTopicsLeftTrash() {
+        runtime.submitToAll(this::removeOrphanedOffsets);
+    }
+
+    private CoordinatorResult removeOrphanedOffsets(GroupShard shard) {
+        return shard.removeOrphanedOffsets(name -> {
+            var topic = image.get().topics().topic(name);
+            return topic == null ? null : topic.id();
+        });
     }
 
     /// Topics of these names came, went, grew or moved.

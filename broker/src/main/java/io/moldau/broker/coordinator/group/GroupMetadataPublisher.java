@@ -37,6 +37,9 @@ public final class GroupMetadataPublisher implements MetadataPublisher {
         if (!deleted.isEmpty() && !delta.crossesRecovery()) {
             coordinator.onTopicsDeleted(deleted);
         }
+        if (delta.anyLeftTrash() && !delta.crossesRecovery()) {
+            coordinator.onTopicsLeftTrash();
+        }
         tellChanges(topics, newImage.offset());
     }
 

@@ -121,7 +121,7 @@ public final class GroupShard implements CoordinatorShard {
         this.streams = new StreamsGroups(groups, surroundings);
         this.describer = new GroupDescriber(groups, planner);
         this.streamsDescriber = new StreamsGroupDescriber(groups, streams.memory());
-        this.offsets = new CommittedOffsets(timeline, groups, classic, config, this.offsetMemory);
+        this.offsets = new CommittedOffsets(timeline, groups, classic, config, this.offsetMemory, surroundings.image());
     }
 
     /// Plans an operation; where it is refused, nothing of the plan remains.

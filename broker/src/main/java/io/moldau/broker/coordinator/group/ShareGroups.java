@@ -355,7 +355,10 @@ final class ShareGroups {
     // ---- topics ----
 
     /// These topics are gone, and the share coordinators drop their state by themselves.
-    void onTopicsDeleted(Collection<Uuid> gone, CoordinatorResult.Builder out) {
+    void onTopicsDeleted(Collection<Uuid> deleted, CoordinatorResult.Builder out) {
+        // The state of a topic in the trash waits for its purge.
+        var former = surroundings.image().get().trash().formerNames().byId();
+        var gone = deleted.stream().filter(id -> !former.containsKey(id)).toList();
         for (var group : groups.map().values()) {
             if (group instanceof ShareGroup share) {
                 var rest = share.partitions().without(gone);

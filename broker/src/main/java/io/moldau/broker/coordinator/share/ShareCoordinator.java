@@ -61,7 +61,7 @@ public final class ShareCoordinator implements AutoCloseable {
                 ShareStateTopic.NAME,
                 partition -> new ShareStateShard(
                         config,
-                        (topicId, index) -> image.get().topics().partition(topicId, index) != null,
+                        (topicId, index) -> image.get().liveOrTrashed(topicId, index) != null,
                         offset -> pruner.deleteBefore(partition, offset),
                         memory),
                 services);

@@ -26,7 +26,7 @@ public final class ShareMetadataPublisher implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         var topics = delta.topicsDelta();
         topics.localChanges(localId).leaderships(ShareStateTopic.NAME, coordinator::resigned, coordinator::elected);
-        if (!topics.deletedTopics().isEmpty() && !delta.crossesRecovery()) {
+        if ((!topics.deletedTopics().isEmpty() || delta.anyLeftTrash()) && !delta.crossesRecovery()) {
             coordinator.topicsDeleted();
         }
     }

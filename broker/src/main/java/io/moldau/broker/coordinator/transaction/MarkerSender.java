@@ -1,5 +1,7 @@
 package io.moldau.broker.coordinator.transaction;
 
+import io.moldau.log.dir.TrashNames;
+import io.moldau.common.Uuid;
 import io.moldau.broker.peer.BrokerRequests;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
@@ -53,11 +55,23 @@ public final class MarkerSender implements AutoCloseable {
         private final Set<TopicPartition> missing;
         private long pauseMs = FIRST_PAUSE_MS;
         private boolean given;
+        /// Of [ParkedEnds]: the one topic, and the name that it has now.
+        private final @Nullable Uuid parkedTopic;
+        private volatile @Nullable String parkedName;
 
         Job(EndMarkers markers, long nowNanos) {
             this.markers = markers;
             this.sinceNanos = nowNanos;
             this.missing = new HashSet<>(markers.partitions());
+            this.parkedTopic = ParkedEnds.isParked(markers.transactionalId()) && !missing.isEmpty()
+                    ? TrashNames.topicId(missing.iterator().next().topic())
+                    : null;
+        }
+
+        /// The partition as its leader knows it.
+        TopicPartition named(TopicPartition partition) {
+            var name = parkedName;
+            return name == null ? partition : new TopicPartition(name, partition.partition());
         }
     }
 
@@ -167,6 +181,14 @@ public final class MarkerSender implements AutoCloseable {
     /// Queues the partitions at their leaders; those that are gone have no end to wait for.
     private void proceed(Job job, Set<TopicPartition> partitions) {
         var metadata = image.get();
+        if (job.parkedTopic != null) {
+            if (metadata.trash().contains(job.parkedTopic)) {
+                park(job);
+                return;
+            }
+            var topic = metadata.topics().topic(job.parkedTopic);
+            job.parkedName = topic == null ? null : topic.name();
+        }
         var ready = new LinkedHashSet<Integer>();
         var leaderless = new HashSet<TopicPartition>();
         boolean complete;
@@ -175,7 +197,7 @@ public final class MarkerSender implements AutoCloseable {
                 return;
             }
             for (var partition : partitions) {
-                int leader = leaderOf(partition, metadata);
+                int leader = leaderOf(job.named(partition), metadata);
                 if (leader == GONE) {
                     job.missing.remove(partition);
                 } else if (leader == NO_LEADER) {
@@ -200,6 +222,18 @@ public final class MarkerSender implements AutoCloseable {
         ready.forEach(this::flush);
     }
 
+    /// Returns the markers to their shard, which sends them again after the undelete.
+    private void park(Job job) {
+        synchronized (this) {
+            if (job.given || closed) {
+                return;
+            }
+            job.given = true;
+            jobs.remove(job.markers.transactionalId(), job);
+        }
+        abandoned.accept(job.markers);
+    }
+
     private static final int GONE = -2;
     private static final int NO_LEADER = -1;
 
@@ -221,7 +255,9 @@ public final class MarkerSender implements AutoCloseable {
     }
 
     private void announce(Job job) {
-        metrics.completed(time.nanoseconds() - job.sinceNanos);
+        if (job.parkedTopic == null) {
+            metrics.completed(time.nanoseconds() - job.sinceNanos);
+        }
         written.accept(job.markers);
     }
 
@@ -276,7 +312,7 @@ public final class MarkerSender implements AutoCloseable {
                 .setTransactionResult(job.markers.committed())
                 .setCoordinatorEpoch(job.markers.coordinatorEpoch())
                 .setTransactionVersion((byte) job.markers.transactionVersion())
-                .setTopics(topics(partitions))));
+                .setTopics(topics(partitions.stream().map(job::named).toList()))));
         return new WriteTxnMarkersRequestData().setMarkers(markers);
     }
 
@@ -308,11 +344,14 @@ public final class MarkerSender implements AutoCloseable {
                 }
                 var results = errors.getOrDefault(job.markers.producerId(), Map.of());
                 for (var partition : partitions) {
-                    switch (verdict(results.get(partition))) {
+                    var error = results.get(job.named(partition));
+                    // The producer has written there since, so nothing of the parked transaction is open.
+                    boolean overtaken = job.parkedTopic != null && error == Errors.INVALID_PRODUCER_EPOCH;
+                    switch (overtaken ? Verdict.WRITTEN : verdict(error)) {
                         case WRITTEN -> job.missing.remove(partition);
                         case AGAIN ->
                             again.computeIfAbsent(job, it -> new HashSet<>()).add(partition);
-                        case FENCED -> giveUp(job, partition, results.get(partition));
+                        case FENCED -> giveUp(job, partition, error);
                     }
                 }
                 if (job.given) {

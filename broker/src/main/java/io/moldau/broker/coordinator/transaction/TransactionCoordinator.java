@@ -112,7 +112,13 @@ public final class TransactionCoordinator implements AutoCloseable {
                 () -> services.image().get().features().transactionVersion(),
                 new TransactionShard.Outlets(markers::send, this::fetchId, markers::forget),
                 services.metrics(),
-                memory);
+                memory,
+                services.image());
+    }
+
+    /// Topics were undeleted or purged, so their [ParkedEnds] are due.
+    void onTopicsLeftTrash() {
+        runtime.submitToAll(TransactionShard::sendMissingMarkers);
     }
 
     private void onMarkersWritten(EndMarkers done) {
@@ -165,7 +171,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         var id = request.transactionalId();
         boolean hasId = request.producerId() != TransactionState.NO_PRODUCER_ID;
         boolean hasEpoch = request.producerEpoch() != TransactionState.NO_EPOCH;
-        if (hasId != hasEpoch || id != null && id.isEmpty()) {
+        if (hasId != hasEpoch || id != null && (id.isEmpty() || ParkedEnds.isParked(id))) {
             answer.complete(ProducerAnswer.failed(Errors.INVALID_REQUEST));
         } else if (id == null) {
             // What the client takes itself to be matters under a transactional id only.

@@ -27,5 +27,8 @@ public final class TransactionMetadataPublisher implements MetadataPublisher {
         delta.topicsDelta()
                 .localChanges(localId)
                 .leaderships(TransactionsTopic.NAME, coordinator::resigned, coordinator::elected);
+        if (delta.anyLeftTrash()) {
+            coordinator.onTopicsLeftTrash();
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.broker.coordinator.transaction;
 
+import java.util.LinkedHashMap;
+import java.util.function.Supplier;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
@@ -105,6 +108,7 @@ public final class TransactionShard implements CoordinatorShard {
     private final Timeline timeline = new Timeline();
     private final TimelineMap<String, TransactionState> transactions;
     private final ShardMemory memory;
+    private final Supplier<MetadataImage> image;
 
     /// The epoch of each producer before it was initialized as going on from that, so that a retry is known. Soft, as
     /// in Kafka: after a move of the coordinator such a retry is fenced.
@@ -134,6 +138,19 @@ public final class TransactionShard implements CoordinatorShard {
             Outlets outlets,
             TransactionMetrics metrics,
             CoordinatorMemory nodeMemory) {
+        this(number, config, transactionVersion, outlets, metrics, nodeMemory, () -> MetadataImage.EMPTY);
+    }
+
+    /// @param image has the topics that were deleted and may come back
+    TransactionShard(
+            int number,
+            TransactionCoordinatorConfig config,
+            IntSupplier transactionVersion,
+            Outlets outlets,
+            TransactionMetrics metrics,
+            CoordinatorMemory nodeMemory,
+            Supplier<MetadataImage> image) {
+        this.image = image;
         this.memory = new ShardMemory(nodeMemory);
         this.transactions = new TimelineMap<>(
                 timeline, TimelineMap.weighing(memory, (id, state) -> weight(id, state.partitions())));
@@ -314,6 +331,9 @@ public final class TransactionShard implements CoordinatorShard {
         var refusal = refusal(producer, state);
         if (refusal != Errors.NONE || state == null) {
             return answered(reply, refusal);
+        }
+        if (ParkedEnds.blocks(state.producerId(), added, image.get(), parked -> transactions.get(parked) != null)) {
+            return answered(reply, Errors.CONCURRENT_TRANSACTIONS);
         }
         if (!state.partitions().containsAll(added) && !admits(Claim.UPKEEP, id, added)) {
             return answered(reply, Errors.COORDINATOR_NOT_AVAILABLE);
@@ -504,6 +524,10 @@ public final class TransactionShard implements CoordinatorShard {
     /// complete, so an idle shard has no timer for it.
     private CoordinatorResult sweep() {
         sweepScheduled = false;
+        return sendMissingMarkers();
+    }
+
+    CoordinatorResult sendMissingMarkers() {
         var out = new CoordinatorResult.Builder();
         transactions.forEach((id, state) -> {
             if (state.status().isPrepared()) {
@@ -545,12 +569,30 @@ public final class TransactionShard implements CoordinatorShard {
                 || !markers(id, state).equals(markers)) {
             return CoordinatorResult.NOTHING; // Known already, or of an earlier term.
         }
-        var written = new Written(out -> ending.remove(id), error -> {}, out -> {
+        var records = new CoordinatorResult.Builder();
+        var parked = new LinkedHashMap<>(ParkedEnds.of(state, image.get()));
+        // Only a producer's first transaction after the deletion can have records in the deleted topic.
+        parked.keySet().removeIf(parkedId -> transactions.get(parkedId) != null);
+        parked.forEach((parkedId, end) ->
+                records.write(TransactionRecords.state(parkedId, end, transactionVersion.getAsInt())));
+        Consumer<CoordinatorResult.Builder> committed = out -> {
+            ending.remove(id);
+            for (var parkedId : parked.keySet()) {
+                var end = transactions.committed(parkedId);
+                scheduleSweep(out);
+                if (end != null && !ending.contains(parkedId)) {
+                    sendMarkers(parkedId, end, out);
+                }
+            }
+        };
+        var written = new Written(committed, error -> {}, out -> {
             out.schedule(new TransactionTimer.Completion(markers), COMPLETION_RETRY_MS);
             scheduleSweep(out);
         });
-        return new CoordinatorResult.Builder()
-                .write(TransactionRecords.state(id, state.completed(nowMs), transactionVersion.getAsInt()))
+        return records.write(
+                        ParkedEnds.isParked(id)
+                                ? TransactionRecords.tombstone(id)
+                                : TransactionRecords.state(id, state.completed(nowMs), transactionVersion.getAsInt()))
                 .then(written)
                 .build();
     }
@@ -815,7 +857,7 @@ public final class TransactionShard implements CoordinatorShard {
     /// The committed ids that pass the filter.
     List<ListTransactionsResponseData.TransactionState> list(BiPredicate<String, TransactionState> filter) {
         return transactions.committedEntries().stream()
-                .filter(entry -> filter.test(entry.getKey(), entry.getValue()))
+                .filter(entry -> !ParkedEnds.isParked(entry.getKey()) && filter.test(entry.getKey(), entry.getValue()))
                 .map(entry -> new ListTransactionsResponseData.TransactionState()
                         .setTransactionalId(entry.getKey())
                         .setProducerId(entry.getValue().producerId())
@@ -828,10 +870,11 @@ public final class TransactionShard implements CoordinatorShard {
     TransactionCensus census() {
         int open = 0;
         int ending = 0;
-        for (var state : transactions.values()) {
+        for (var entry : transactions.entries()) {
+            var state = entry.getValue();
             if (state.status() == TransactionStatus.ONGOING) {
                 open++;
-            } else if (state.status().isPrepared()) {
+            } else if (state.status().isPrepared() && !ParkedEnds.isParked(entry.getKey())) {
                 ending++;
             }
         }

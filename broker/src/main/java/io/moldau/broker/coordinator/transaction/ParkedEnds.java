@@ -1,0 +1,84 @@
+package io.moldau.broker.coordinator.transaction;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.dir.TrashNames;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// The ends of transactions that a topic missed while it was in the trash.
+///
+/// Such a transaction completes at once, as for any deleted topic. With it the shard stores a prepared transaction
+/// under an id of its own, for one topic id and one producer. Its markers are sent after the undelete, and it is dropped
+/// with the purge. Pure.
+final class ParkedEnds {
+    private static final String PREFIX = "__moldau_parked~";
+    /// The controller dates the deletion and the coordinator the transaction. An end that is parked needlessly costs
+    /// one more marker.
+    private static final long CLOCK_SKEW_MS = 60_000;
+
+    private ParkedEnds() {}
+
+    static boolean isParked(String transactionalId) {
+        return transactionalId.startsWith(PREFIX);
+    }
+
+    private static String id(Uuid topicId, long producerId) {
+        return PREFIX + topicId + "~" + producerId;
+    }
+
+    /// What to park for a transaction that completes, by id: an entry for each topic that was deleted meanwhile under
+    /// one of the transaction's topic names.
+    static Map<String, TransactionState> of(TransactionState prepared, MetadataImage image) {
+        if (image.trash().formerNames().isEmpty()) {
+            return Map.of();
+        }
+        var partitions = new LinkedHashMap<String, Set<TopicPartition>>();
+        for (TopicPartition partition : prepared.partitions()) {
+            image.trash().formerNames().of(partition.topic()).forEach((topicId, deletedMs) -> {
+                if (deletedMs >= prepared.startMs() - CLOCK_SKEW_MS
+                        && image.liveOrTrashed(topicId, partition.partition()) != null) {
+                    partitions
+                            .computeIfAbsent(id(topicId, prepared.producerId()), _ -> new LinkedHashSet<>())
+                            .add(TrashNames.of(topicId, partition.partition()));
+                }
+            });
+        }
+        var parked = new LinkedHashMap<String, TransactionState>();
+        partitions.forEach((id, hidden) -> parked.put(
+                id,
+                new TransactionState(
+                        prepared.producerId(),
+                        prepared.previousProducerId(),
+                        prepared.nextProducerId(),
+                        prepared.producerEpoch(),
+                        prepared.timeoutMs(),
+                        prepared.status(),
+                        hidden,
+                        prepared.startMs(),
+                        prepared.updateMs(),
+                        prepared.clientVersion())));
+        return parked;
+    }
+
+    /// Whether one of the partitions still lacks a marker of this producer, which would end its next transaction too.
+    static boolean blocks(long producerId, Set<TopicPartition> added, MetadataImage image, Predicate<String> exists) {
+        if (image.trash().formerNames().isEmpty()) {
+            return false;
+        }
+        for (TopicPartition partition : added) {
+            TopicImage topic = image.topics().topic(partition.topic());
+            if (topic != null
+                    && image.trash().formerNames().byId().containsKey(topic.id())
+                    && exists.test(id(topic.id(), producerId))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

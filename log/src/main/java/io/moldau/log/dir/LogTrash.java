@@ -1,0 +1,205 @@
+package io.moldau.log.dir;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogEnvironment;
+import io.moldau.log.LogSummary;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.StorageException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The logs of deleted topics that can still be undeleted. They are closed, and their folders have [TrashNames]. Moving
+/// a log in or out renames its folder and copies nothing.
+///
+/// Thread-safe, as long as one thread at a time works on a partition.
+public final class LogTrash {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTrash.class);
+
+    /// What the trash needs of [LogDirs].
+    interface Owner {
+        LogDirectory at(Path path);
+
+        void cancelMove(TopicPartition partition);
+
+        void deleteFiles(PartitionLog log);
+
+        void setFilesAside(PartitionLog log);
+    }
+
+    private final Owner owner;
+    private final LogEnvironment environment;
+    private final LogConfig untouched;
+    private final Map<TopicPartition, PartitionLog> live;
+    private final Map<TopicPartition, PartitionLog> trashed = new ConcurrentHashMap<>();
+    /// Logs that belong here and still have their topic's name, because the disk was full.
+    private final Set<TopicPartition> unmoved = ConcurrentHashMap.newKeySet();
+
+    /// @param untouched settings under which nothing is deleted from a log
+    LogTrash(Owner owner, LogEnvironment environment, LogConfig untouched, Map<TopicPartition, PartitionLog> live) {
+        this.owner = owner;
+        this.environment = environment;
+        this.untouched = untouched;
+        this.live = live;
+    }
+
+    /// Takes its logs out of those that were found on disk.
+    void adopt() {
+        for (var log : List.copyOf(live.values())) {
+            if (TrashNames.topicId(log.topicPartition().topic()) != null) {
+                trashed.put(log.topicPartition(), log);
+                live.remove(log.topicPartition());
+            }
+        }
+    }
+
+    /// A live view.
+    public Collection<PartitionLog> logs() {
+        return Collections.unmodifiableCollection(trashed.values());
+    }
+
+    /// The size of a log of the trash, without opening it. After a machine failure it is unknown, and 0.
+    public static long bytes(PartitionLog log) {
+        return log.isInDoubt() ? 0 : log.view().sizeInBytes();
+    }
+
+    /// Fsyncs and closes the partition's log, and frees its name.
+    ///
+    /// @throws ApiException if the disk is full; the log keeps its name then
+    public void add(TopicPartition partition) {
+        var log = live.get(partition);
+        if (log == null) {
+            return;
+        }
+        var name = TrashNames.of(log.topicId(), partition.partition());
+        owner.cancelMove(partition);
+        // From a directory that was missing while the topic was last undeleted.
+        setAside(name);
+        unmoved.add(partition);
+        try {
+            rename(log, live, name, trashed, untouched);
+        } catch (StorageException e) {
+            // It stands in for the log, so that an undelete finds a failed directory and does not start an empty log.
+            var directory = owner.at(log.logDir());
+            trashed.put(name, at(directory, new TopicIdPartition(log.topicId(), name), untouched, null));
+            live.remove(partition);
+            log.abandon();
+        }
+        unmoved.remove(partition);
+    }
+
+    /// To be called before a partition's log is looked up or created. Takes it out of the trash if it is there.
+    void prepare(TopicIdPartition partition, LogConfig config) {
+        if (unmoved.contains(partition.topicPartition())) {
+            add(partition.topicPartition());
+        }
+        for (var other : unmoved) {
+            var log = live.get(other);
+            if (log != null && log.topicId().equals(partition.topicId())) {
+                add(other);
+            }
+        }
+        if (trashed.isEmpty()) {
+            return;
+        }
+        var name = TrashNames.of(partition.topicId(), partition.partition());
+        var log = trashed.get(name);
+        if (log == null) {
+            return;
+        }
+        var occupant = live.get(partition.topicPartition());
+        if (occupant != null && occupant.topicId().equals(partition.topicId())) {
+            LOG.warn("A partition also has a log in the trash, which is set aside partition={}", partition);
+            setAside(name);
+            return;
+        }
+        if (occupant != null) {
+            owner.cancelMove(partition.topicPartition());
+            owner.setFilesAside(occupant);
+            live.remove(partition.topicPartition());
+        }
+        rename(log, trashed, partition.topicPartition(), live, config);
+        environment.watchList().add(partition.topicPartition());
+    }
+
+    private void rename(
+            PartitionLog log,
+            Map<TopicPartition, PartitionLog> from,
+            TopicPartition name,
+            Map<TopicPartition, PartitionLog> to,
+            LogConfig config) {
+        var directory = owner.at(log.logDir());
+        directory.checkOnline();
+        if (!log.hasFiles()) {
+            owner.deleteFiles(log);
+            from.remove(log.topicPartition());
+            return;
+        }
+        var summary = close(log);
+        try {
+            var renamed = directory.rename(log, summary, name);
+            from.remove(log.topicPartition());
+            to.put(name, at(directory, new TopicIdPartition(log.topicId(), name), config, renamed));
+        } catch (ApiException e) {
+            // Nothing was renamed, but the log is closed.
+            var identity = new TopicIdPartition(log.topicId(), log.topicPartition());
+            from.put(log.topicPartition(), at(directory, identity, untouched, directory.summary(log)));
+            throw e;
+        }
+    }
+
+    private static @Nullable LogSummary close(PartitionLog log) {
+        try {
+            return log.close();
+        } catch (ApiException e) {
+            // Corrupt, or the disk is full. The journal has it as in doubt, so it is checked when it is next opened.
+            LOG.warn("A log is renamed unchecked partition={} reason={}", log.topicPartition(), e.getMessage());
+            log.abandon();
+            return null;
+        }
+    }
+
+    private PartitionLog at(
+            LogDirectory directory,
+            TopicIdPartition partition,
+            LogConfig config,
+            @Nullable LogSummary summary) {
+        return new PartitionLog(partition, directory.path(), config, environment, directory, summary);
+    }
+
+    /// Deletes a log of the trash with the next round of maintenance.
+    ///
+    /// @param name by [TrashNames]
+    public void purge(TopicPartition name) {
+        var log = trashed.get(name);
+        if (log != null) {
+            owner.deleteFiles(log);
+            trashed.remove(name);
+        }
+    }
+
+    /// Keeps a log of the trash as a stray.
+    ///
+    /// @param name by [TrashNames]
+    public void setAside(TopicPartition name) {
+        var log = trashed.get(name);
+        if (log != null) {
+            owner.setFilesAside(log);
+            trashed.remove(name);
+        }
+    }
+
+    void clear() {
+        trashed.clear();
+    }
+}
