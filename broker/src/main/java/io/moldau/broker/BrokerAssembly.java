@@ -1,5 +1,6 @@
 package io.moldau.broker;
 
+import io.moldau.broker.component.trash.TrashComponent;
 import io.moldau.broker.api.controller.StoreCheck;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
@@ -115,6 +116,7 @@ public final class BrokerAssembly {
                 new LoadComponent(node, logs, replicas.partitions(), epoch),
                 new TierComponent(node, stores.tier(), replicas.partitions(), epoch),
                 backup,
+                new TrashComponent(node, logs),
                 new MaintenanceComponent(node, logs),
                 stores);
 

@@ -34,6 +34,7 @@ public final class BrokerConfigKeys {
             new Area("Moldau's own", MoldauKeys.ALL),
             new Area("Object stores", StoreKeys.ALL),
             new Area("Backups", BackupKeys.ALL),
+            new Area("Deleted topics", TrashKeys.ALL),
             new Area("Balancer", BalanceKeys.ALL));
 
     public static final ConfigKey<Long> LEADER_REPLICATION_THROTTLED_RATE = ConfigKey.of(

@@ -174,6 +174,11 @@ public final class TopicConfigKeys {
             .standInFor("log.roll.ms", "log.roll.hours")
             .describedAs("Age at which a new segment is rolled even if the active one is not full.");
 
+    public static final ConfigKey<Boolean> DELETE_PROTECTION = ConfigKey.of(
+                    "moldau.delete.protection", ConfigType.bool())
+            .defaultTo(false)
+            .describedAs("Whether a request to delete the topic is refused. Needs level 3 of `moldau.version`.");
+
     public static final ConfigKey<Long> STORAGE_BUDGET_BYTES = ConfigKey.of(
                     "moldau.storage.budget.bytes", ConfigType.longAtLeast(-1L))
             .defaultTo(-1L)
@@ -292,6 +297,7 @@ public final class TopicConfigKeys {
             KnownKey.used(SEGMENT_INDEX_BYTES).clusterWide(),
             KnownKey.used(SEGMENT_JITTER_MS).clusterWide(),
             KnownKey.used(SEGMENT_MS).clusterWide(),
+            KnownKey.used(DELETE_PROTECTION).clusterWide(),
             KnownKey.used(STORAGE_BUDGET_BYTES).clusterWide(),
             KnownKey.used(UNCLEAN_LEADER_ELECTION_ENABLE).clusterWide());
 

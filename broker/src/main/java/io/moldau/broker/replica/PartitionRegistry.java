@@ -410,7 +410,7 @@ public final class PartitionRegistry implements AutoCloseable {
     Map<TopicPartition, Uuid> trashed() {
         var all = new TreeMap<TopicPartition, Uuid>();
         trashing.keySet().forEach(name -> all.put(name, Objects.requireNonNull(TrashNames.topicId(name.topic()))));
-        logs.trash().logs().forEach(log -> all.put(log.topicPartition(), log.topicId()));
+        all.putAll(logs.trash().topicIds());
         return all;
     }
 

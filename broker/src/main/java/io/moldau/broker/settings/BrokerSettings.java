@@ -1,5 +1,6 @@
 package io.moldau.broker.settings;
 
+import io.moldau.broker.config.TrashKeys;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.config.AddressLimits;
 import io.moldau.broker.config.BalanceKeys;
@@ -278,7 +279,7 @@ public class BrokerSettings {
                         MoldauVersion.LATEST.level()),
                 new ControllerSettings.MutationWindow(
                         config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_NUM),
-                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS)));
+                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS))).withTrashMs(config.get(TrashKeys.TRASH_MS));
     }
 
     /// What controllers know of logging in. Hashes passwords: some milliseconds for each initial user.

@@ -1,5 +1,7 @@
 package io.moldau.log.dir;
 
+import java.util.TreeMap;
+import io.moldau.common.Uuid;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -66,6 +68,19 @@ public final class LogTrash {
     /// A live view.
     public Collection<PartitionLog> logs() {
         return Collections.unmodifiableCollection(trashed.values());
+    }
+
+    /// The topic ids of its logs by their names here, with those that could not be renamed yet.
+    public Map<TopicPartition, Uuid> topicIds() {
+        var ids = new TreeMap<TopicPartition, Uuid>();
+        for (var partition : unmoved) {
+            var log = live.get(partition);
+            if (log != null) {
+                ids.put(TrashNames.of(log.topicId(), partition.partition()), log.topicId());
+            }
+        }
+        trashed.forEach((name, log) -> ids.put(name, log.topicId()));
+        return ids;
     }
 
     /// The size of a log of the trash, without opening it. After a machine failure it is unknown, and 0.
@@ -185,6 +200,14 @@ public final class LogTrash {
         if (log != null) {
             owner.deleteFiles(log);
             trashed.remove(name);
+        }
+        for (var partition : unmoved) {
+            var left = live.get(partition);
+            if (left != null && name.equals(TrashNames.of(left.topicId(), partition.partition()))) {
+                owner.deleteFiles(left);
+                live.remove(partition, left);
+                unmoved.remove(partition);
+            }
         }
     }
 

@@ -1,5 +1,8 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.metadata.message.UndeleteTopicResponse;
+import io.moldau.metadata.message.UndeleteTopicRequest;
+import io.moldau.metadata.controller.op.TrashCalls;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
@@ -158,6 +161,10 @@ public final class ControllerOperations {
                     BalanceCalls.DRAIN_STATUS,
                     AclOperation.DESCRIBE,
                     p -> p.balance().drainStatus()),
+            operator(TrashCalls.LIST, AclOperation.DESCRIBE, p -> plain(new TrashCalls(p.settings())::list)),
+            operator(TrashCalls.UNDELETE, AclOperation.ALTER, ControllerOperations::undeleteTopic),
+            operator(TrashCalls.PURGE, AclOperation.ALTER, _ -> plain(TrashCalls::purge)),
+            row(TrashCalls.RECLAIM, _ -> plain(TrashCalls::reclaim)),
             row(CommitTier.CALL, _ -> plain(CommitTier::plan)),
             row(AlterPartition.CALL, p -> plain(new AlterPartition(p.settings())::plan)),
             row(AllocateProducerIds.CALL, _ -> plain(new AllocateProducerIds()::plan)));
@@ -251,6 +258,11 @@ public final class ControllerOperations {
         };
     }
 
+    private static ControllerOperation<UndeleteTopicRequest, UndeleteTopicResponse> undeleteTopic(ControllerParts p) {
+        var trash = new TrashCalls(p.settings());
+        return (image, _, request) -> p.admission().admit(image, trash.undelete(image, request));
+    }
+
     // ---- Kinds of rows.
 
     private static <Q, R> Row<Q, R> row(
@@ -299,7 +311,7 @@ public final class ControllerOperations {
 
     private static ControllerOperation<DeleteTopicsRequestData, DeleteTopicsResponseData> deleteTopics(
             ControllerParts p) {
-        var delete = new DeleteTopics(p.settings());
+        var delete = new DeleteTopics(p.settings(), p.time()::milliseconds);
         return (image, context, request) -> delete.plan(
                 image, request, context.apiVersion(), p.quota(image, context, DeleteTopics.STRICT_QUOTA_VERSION));
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mutationQuota how far back quotas on changes look
 /// @param logins what it knows of logging in
 /// @param metadataMemory this node's share of the heap for metadata
+/// @param trashMs `moldau.topic.trash.ms`, where the cluster does not override it
 public record ControllerSettings(
         int defaultPartitions,
         int defaultReplicationFactor,
@@ -41,7 +42,8 @@ public record ControllerSettings(
         Map<String, Short> features,
         MutationWindow mutationQuota,
         Logins logins,
-        MemoryShare metadataMemory) {
+        MemoryShare metadataMemory,
+        long trashMs) {
 
     private static final MemoryShare ANY_MEMORY = MemoryShare.unlimited(MemoryUse.PARTITIONS);
 
@@ -62,7 +64,7 @@ public record ControllerSettings(
         }
     }
 
-    /// Without a bound on the size of the metadata.
+    /// Without a bound on the size of the metadata, and without a trash.
     public ControllerSettings(
             int defaultPartitions,
             int defaultReplicationFactor,
@@ -91,7 +93,8 @@ public record ControllerSettings(
                 features,
                 mutationQuota,
                 logins,
-                ANY_MEMORY);
+                ANY_MEMORY,
+                0);
     }
 
     /// Without delegation tokens and users of its own.
@@ -194,7 +197,8 @@ public record ControllerSettings(
                 features,
                 mutationQuota,
                 logins,
-                metadataMemory);
+                metadataMemory,
+                trashMs);
     }
 
     private ControllerSettings with(int partitions, int factor, boolean delete, int minInsync) {
@@ -212,7 +216,8 @@ public record ControllerSettings(
                 features,
                 mutationQuota,
                 logins,
-                metadataMemory);
+                metadataMemory,
+                trashMs);
     }
 
     public ControllerSettings withLogins(Logins newLogins) {
@@ -230,7 +235,8 @@ public record ControllerSettings(
                 features,
                 mutationQuota,
                 newLogins,
-                metadataMemory);
+                metadataMemory,
+                trashMs);
     }
 
     public ControllerSettings withMetadataMemory(MemoryShare share) {
@@ -248,6 +254,26 @@ public record ControllerSettings(
                 features,
                 mutationQuota,
                 logins,
-                share);
+                share,
+                trashMs);
+    }
+
+    public ControllerSettings withTrashMs(long keepMs) {
+        return new ControllerSettings(
+                defaultPartitions,
+                defaultReplicationFactor,
+                deleteTopicEnable,
+                uncleanLeaderElection,
+                minInsyncReplicas,
+                flushedDurability,
+                brokerSessionTimeoutMs,
+                maxIdleIntervalMs,
+                balance,
+                interBrokerListener,
+                features,
+                mutationQuota,
+                logins,
+                metadataMemory,
+                keepMs);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller;
 
+import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 /// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
@@ -29,6 +30,7 @@ final class ControllerTasks {
                 vacateBrokers(parts),
                 balanceLeaders(parts),
                 expireDelegationTokens(parts),
+                purgeTrash(parts),
                 noOp(parts, queue));
         this.dueNanos = new long[table.size()];
         this.queue = queue;
@@ -115,6 +117,29 @@ final class ControllerTasks {
                 image -> p.tokens().sweep(image, p.time().milliseconds()),
                 removed -> {
                     LOG.debug("expired delegation tokens removed count={}", removed);
+                    return false;
+                });
+    }
+
+    private static ControllerTask<TrashPolicy.Purged> purgeTrash(ControllerParts p) {
+        return new ControllerTask<>(
+                "purgeTrash",
+                0,
+                1_000,
+                TrashPolicy::mayPurge,
+                image -> TrashPolicy.purge(
+                        image,
+                        p.settings().trashMs(),
+                        p.nodeId(),
+                        p.settings().metadataMemory().limit(),
+                        p.time().milliseconds()),
+                purged -> {
+                    if (purged.expired() > 0) {
+                        LOG.info("deleted topics purged: topics={}", purged.expired());
+                    }
+                    if (purged.evicted() > 0) {
+                        LOG.warn("deleted topics purged early, because the trash is full: topics={}", purged.evicted());
+                    }
                     return false;
                 });
     }

@@ -26,7 +26,7 @@ public record MetadataWeight(long topicBytes, long otherBytes, Map<Integer, Inte
         replicas = Map.copyOf(replicas);
     }
 
-    /// Visits every partition.
+    /// Visits every partition. The trash is not counted.
     public static MetadataWeight of(MetadataImage image) {
         long topicBytes = 0;
         Map<Integer, Integer> replicas = new HashMap<>();
@@ -37,6 +37,19 @@ public record MetadataWeight(long topicBytes, long otherBytes, Map<Integer, Inte
             }
         }
         return new MetadataWeight(topicBytes, ofOthers(image), replicas);
+    }
+
+    /// What a deleted topic costs in the trash, and again when it is undeleted.
+    public static MetadataWeight of(TrashedTopic trashed) {
+        Map<Integer, Integer> replicas = new HashMap<>();
+        long topicBytes = ofTopic(trashed.name());
+        for (var partition : trashed.topic().partitions().values()) {
+            topicBytes += ofPartition(partition.replicas(), replicas);
+        }
+        long otherBytes = trashed.settings().entrySet().stream()
+                .mapToLong(it -> ofEntry(it.getKey().length() + it.getValue().length()))
+                .sum();
+        return new MetadataWeight(topicBytes, otherBytes, replicas);
     }
 
     private static long ofOthers(MetadataImage image) {
@@ -81,6 +94,13 @@ public record MetadataWeight(long topicBytes, long otherBytes, Map<Integer, Inte
                 case TOPIC -> topicBytes += ofTopic(record.getTopic().getName());
                 case PARTITION ->
                     topicBytes += ofPartition(record.getPartition().getReplicasList(), replicas);
+                case UNDELETE_TOPIC -> {
+                    var back = of(image.trash()
+                            .existing(MetadataRecords.uuid(record.getUndeleteTopic().getTopicId())));
+                    topicBytes += back.topicBytes;
+                    otherBytes += back.otherBytes;
+                    back.replicas.forEach((broker, count) -> replicas.merge(broker, count, Integer::sum));
+                }
                 case PARTITION_CHANGE -> {
                     var change = record.getPartitionChange();
                     var before = image.topics()

@@ -122,7 +122,7 @@ public final class RecoveredMetadata {
         int leaderEpoch = 0;
         int partitionEpoch = 0;
         for (RecoverySource source : sources.all()) {
-            PartitionRegistration known = source.image().topics().partition(topicId, partition.getPartitionId());
+            PartitionRegistration known = source.image().liveOrTrashed(topicId, partition.getPartitionId());
             if (known != null) {
                 leaderEpoch = Math.max(leaderEpoch, known.leaderEpoch());
                 partitionEpoch = Math.max(partitionEpoch, known.partitionEpoch());

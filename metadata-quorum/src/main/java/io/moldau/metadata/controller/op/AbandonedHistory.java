@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.MetadataImage;
@@ -32,7 +33,9 @@ final class AbandonedHistory {
     static List<MetadataRecord> skip(MetadataImage image, RegisterBrokerRequest request, long brokerEpoch) {
         int brokerId = request.getBrokerId();
         var records = new ArrayList<MetadataRecord>();
-        for (TopicImage topic : image.topics().topics()) {
+        var topics = new ArrayList<>(image.topics().topics());
+        image.trash().oldestFirst().stream().map(TrashedTopic::topic).forEach(topics::add);
+        for (TopicImage topic : topics) {
             topic.partitions().forEach((id, partition) -> {
                 if (!partition.replicas().contains(brokerId)) {
                     return;

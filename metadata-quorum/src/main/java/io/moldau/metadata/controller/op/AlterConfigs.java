@@ -257,6 +257,7 @@ public final class AlterConfigs {
         if (error.isPresent()) {
             throw error.get().exception();
         }
+        DeleteProtection.checkLevel(image, wanted);
         checkMinIsr(image, resource, current, wanted);
         CommitTier.checkLevel(image, wanted);
         CommitTier.checkSwitchOff(current, wanted);

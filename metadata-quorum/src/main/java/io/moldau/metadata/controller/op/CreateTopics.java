@@ -131,6 +131,7 @@ public final class CreateTopics {
             throw configError.get().exception();
         }
         CommitTier.checkLevel(image, overrides);
+        DeleteProtection.checkLevel(image, overrides);
         quota.take(partitions.size());
 
         Uuid id = newId(image);
@@ -175,7 +176,7 @@ public final class CreateTopics {
         return id;
     }
 
-    private static void checkName(MetadataImage image, String name) {
+    static void checkName(MetadataImage image, String name) {
         if (name.equals(METADATA_TOPIC)) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,

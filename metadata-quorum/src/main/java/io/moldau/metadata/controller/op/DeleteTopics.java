@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import java.util.function.LongSupplier;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -30,8 +31,11 @@ public final class DeleteTopics {
     public static final int STRICT_QUOTA_VERSION = 5;
 
     private final ControllerSettings settings;
+    private final LongSupplier wallClockMs;
 
-    public DeleteTopics(ControllerSettings settings) {
+    /// @param wallClockMs dates the deletions
+    public DeleteTopics(ControllerSettings settings, LongSupplier wallClockMs) {
+        this.wallClockMs = wallClockMs;
         this.settings = settings;
     }
 
@@ -118,7 +122,7 @@ public final class DeleteTopics {
         return wanted;
     }
 
-    private static DeletableTopicResult delete(
+    private DeletableTopicResult delete(
             MetadataImage image,
             @Nullable String name,
             Uuid id,
@@ -151,9 +155,7 @@ public final class DeleteTopics {
         } catch (ApiException e) {
             return failure(name, topic.id(), e.error(), e.getMessage());
         }
-        records.add(MetadataRecords.of(RemoveTopicRecord.newBuilder()
-                .setTopicId(MetadataRecords.id(topic.id()))
-                .build()));
+        records.add(TrashPolicy.deletion(image, topic, settings.trashMs(), wallClockMs.getAsLong()));
         return new DeletableTopicResult()
                 .setName(topic.name())
                 .setTopicId(topic.id())

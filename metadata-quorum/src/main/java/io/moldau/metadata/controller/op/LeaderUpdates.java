@@ -1,5 +1,6 @@
 package io.moldau.metadata.controller.op;
 
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.ReplicaReports;
@@ -104,6 +105,22 @@ final class LeaderUpdates {
                 }
             });
         }
+        // A replica in the trash misses nothing while its broker is away, so it stays in sync unless it lost records.
+        for (TrashedTopic trashed : image.trash().oldestFirst()) {
+            PartitionRules topicRules = rules.of(trashed.settings());
+            boolean kept = previous.keptRecords(rules.isFlushed(trashed.settings()));
+            trashed.topic().partitions().forEach((id, partition) -> {
+                if (isSole(partition, brokerId) || !isCountedOn(partition, brokerId)) {
+                    return;
+                }
+                var change = new PartitionChange(partition, trashed.id(), id, active, topicRules);
+                if (previous.lacksFiles(brokerId, trashed.id(), id, partition)) {
+                    change.emptied(brokerId).build().ifPresent(records::add);
+                } else if (!kept) {
+                    change.lost(brokerId).build().ifPresent(records::add);
+                }
+            });
+        }
         return records;
     }
 
@@ -153,6 +170,17 @@ final class LeaderUpdates {
                     new PartitionChange(partition, topic.id(), id, active, topicRules)
                             .lost(brokerId)
                             .mode(topicRules.mode())
+                            .build()
+                            .ifPresent(records::add);
+                }
+            });
+        }
+        for (TrashedTopic trashed : image.trash().oldestFirst()) {
+            PartitionRules topicRules = rules.of(trashed.settings());
+            trashed.topic().partitions().forEach((id, partition) -> {
+                if (partition.replicas().contains(brokerId) && directories.contains(partition.directory(brokerId))) {
+                    new PartitionChange(partition, trashed.id(), id, active, topicRules)
+                            .lost(brokerId)
                             .build()
                             .ifPresent(records::add);
                 }

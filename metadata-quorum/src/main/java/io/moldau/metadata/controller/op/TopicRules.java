@@ -63,7 +63,11 @@ final class TopicRules {
 
     /// Whether replicas of the topic are known to have on disk what they have acknowledged.
     boolean isFlushed(String topic) {
-        return flushes(image.configs().overrides(ConfigResource.topic(topic)), clusterFlushes);
+        return isFlushed(image.configs().overrides(ConfigResource.topic(topic)));
+    }
+
+    boolean isFlushed(Map<String, String> overrides) {
+        return flushes(overrides, clusterFlushes);
     }
 
     private boolean isFlushed(Uuid topicId) {
@@ -77,7 +81,10 @@ final class TopicRules {
     }
 
     PartitionRules of(String topic) {
-        Map<String, String> overrides = image.configs().overrides(ConfigResource.topic(topic));
+        return of(image.configs().overrides(ConfigResource.topic(topic)));
+    }
+
+    PartitionRules of(Map<String, String> overrides) {
         return overrides.isEmpty() ? ofCluster : overridden(ofCluster, overrides);
     }
 

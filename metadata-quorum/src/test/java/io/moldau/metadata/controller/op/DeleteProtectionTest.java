@@ -44,7 +44,7 @@ class DeleteProtectionTest {
         for (var kept : List.of(new DeleteTopicState().setName("kept"), new DeleteTopicState().setTopicId(id))) {
             var request =
                     new DeleteTopicsRequestData().setTopics(List.of(kept, new DeleteTopicState().setName("other")));
-            var result = new DeleteTopics(ControllerSettings.DEFAULTS).plan(image, request, (short) 6);
+            var result = new DeleteTopics(ControllerSettings.DEFAULTS, () -> 0).plan(image, request, (short) 6);
 
             var refusal = result.response().responses().getFirst();
             assertThat(refusal.errorCode()).isEqualTo(Errors.TOPIC_DELETION_DISABLED.code());

@@ -273,7 +273,7 @@ class TopicOperationsTest {
     // ---- DeleteTopics.
 
     private static DeleteTopicsResponseData delete(MetadataImage image, DeleteTopicState... topics) {
-        return new DeleteTopics(ControllerSettings.DEFAULTS)
+        return new DeleteTopics(ControllerSettings.DEFAULTS, () -> 0)
                 .plan(image, new DeleteTopicsRequestData().setTopics(List.of(topics)), (short) 6)
                 .response();
     }
@@ -290,7 +290,7 @@ class TopicOperationsTest {
     void topicsAreDeletedByNameAndById() {
         MetadataImage image = create(TestImages.withBrokers(1), topic("a", 1, 1), topic("b", 1, 1), topic("c", 1, 1));
         Uuid b = id(image, "b");
-        var result = new DeleteTopics(ControllerSettings.DEFAULTS)
+        var result = new DeleteTopics(ControllerSettings.DEFAULTS, () -> 0)
                 .plan(
                         image,
                         new DeleteTopicsRequestData()
@@ -303,7 +303,7 @@ class TopicOperationsTest {
         assertThat(after.topics().topics()).extracting(TopicImage::name).containsExactly("c");
 
         // The older form.
-        var old = new DeleteTopics(ControllerSettings.DEFAULTS)
+        var old = new DeleteTopics(ControllerSettings.DEFAULTS, () -> 0)
                 .plan(after, new DeleteTopicsRequestData().setTopicNames(List.of("c")), (short) 5);
         assertThat(TestImages.apply(after, old.records()).topics().topics()).isEmpty();
     }
@@ -341,10 +341,10 @@ class TopicOperationsTest {
     void deletionCanBeOff() {
         var settings = ControllerSettings.DEFAULTS.withDeleteTopicEnable(false);
         var request = new DeleteTopicsRequestData().setTopics(List.of(named("a")));
-        assertThatThrownBy(() -> new DeleteTopics(settings).plan(TestImages.empty(), request, (short) 6))
+        assertThatThrownBy(() -> new DeleteTopics(settings, () -> 0).plan(TestImages.empty(), request, (short) 6))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.error()).isEqualTo(Errors.TOPIC_DELETION_DISABLED));
-        assertThatThrownBy(() -> new DeleteTopics(settings).plan(TestImages.empty(), request, (short) 1))
+        assertThatThrownBy(() -> new DeleteTopics(settings, () -> 0).plan(TestImages.empty(), request, (short) 1))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.error()).isEqualTo(Errors.INVALID_REQUEST));
     }

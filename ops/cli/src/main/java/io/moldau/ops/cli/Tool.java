@@ -81,6 +81,9 @@ public final class Tool {
                 .addSubcommand(new TopicsAlterCommand(context))
                 .addSubcommand(new TopicsMoveCommand(context))
                 .addSubcommand(new TopicsCommand.Delete(context))
+                .addSubcommand(new TrashCommand.Listing(context))
+                .addSubcommand(new TrashCommand.Undelete(context))
+                .addSubcommand(new TrashCommand.Purge(context))
                 .addSubcommand(new DeleteRecordsCommand(context));
         var brokers = new CommandLine(new BrokersCommand(context))
                 .addSubcommand(new BrokerChangeCommand.Start(context))

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /// `moldau topics`: what topics there are and how they are, and changes of them.
 @Command(
         name = "topics",
-        description = "Lists, describes, creates, changes, moves and deletes topics.",
+        description = "Lists, describes, creates, changes, moves, deletes and undeletes topics.",
         footer = {
             "",
             "Examples:",
@@ -198,7 +198,7 @@ final class TopicsCommand {
     /// `moldau topics delete`
     @Command(
             name = "delete",
-            description = "Deletes topics with all their records.",
+            description = "Deletes topics with all their records. They stay in the trash for moldau.topic.trash.ms.",
             footer = {"", "Examples:", "  moldau topics delete orders payments"})
     static final class Delete extends ClusterCommand {
 

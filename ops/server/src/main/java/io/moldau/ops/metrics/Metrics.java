@@ -35,6 +35,7 @@ final class Metrics {
                 QuorumCatalog.QUORUM_AREA,
                 BalanceCatalog.BALANCE_AREA,
                 BackupCatalog.AREA,
+                TrashCatalog.AREA,
                 GroupCatalog.GROUP_AREA,
                 RequestCatalog.CLIENT_AREA,
                 TransactionCatalog.TRANSACTION_AREA,
