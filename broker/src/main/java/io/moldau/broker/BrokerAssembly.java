@@ -1,6 +1,5 @@
 package io.moldau.broker;
 
-import io.moldau.broker.component.trash.TrashComponent;
 import io.moldau.broker.api.controller.StoreCheck;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
@@ -29,6 +28,7 @@ import io.moldau.broker.component.storage.StorageComponent;
 import io.moldau.broker.component.store.StoreComponent;
 import io.moldau.broker.component.telemetry.TelemetryComponent;
 import io.moldau.broker.component.tier.TierComponent;
+import io.moldau.broker.component.trash.TrashComponent;
 import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.DirectoryStamps;

@@ -57,6 +57,7 @@ class TieredStorageTest {
                     .set(id, "moldau.store.url", "file:" + store())
                     .set(id, "remote.log.manager.task.interval.ms", "100")
                     .set(id, "moldau.tier.delete.delay.ms", "500")
+                    .set(id, "moldau.topic.trash.ms", "0")
                     .set(id, "transaction.state.log.num.partitions", "1")
                     .set(id, "share.coordinator.state.topic.num.partitions", "1");
         }

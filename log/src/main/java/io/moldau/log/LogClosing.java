@@ -132,7 +132,8 @@ final class LogClosing {
         }
     }
 
-    /// Renames the directory of a log that was closed or abandoned. Readers that are still in it fail as after a deletion.
+    /// Renames the directory of a log that was closed or abandoned. Readers that are still in it fail as after a
+    /// deletion.
     void renameClosed(String newName) throws IOException {
         content.lock();
         try {

@@ -1,8 +1,5 @@
 package io.moldau.broker.replica;
 
-import java.util.Objects;
-import java.util.TreeMap;
-import io.moldau.log.dir.TrashNames;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -13,6 +10,7 @@ import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -23,7 +21,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

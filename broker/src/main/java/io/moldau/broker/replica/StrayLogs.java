@@ -84,7 +84,8 @@ public final class StrayLogs implements MetadataPublisher {
         }
         Set<Uuid> deletedTopics = Set.copyOf(newImage.history().deletedTopics());
         for (PartitionLog log : strays) {
-            PartitionRegistration trashed = newImage.trash().partition(log.topicId(), log.topicPartition().partition());
+            PartitionRegistration trashed = newImage.trash()
+                    .partition(log.topicId(), log.topicPartition().partition());
             if (trashed != null && trashed.replicas().contains(localId)) {
                 continue; // It is for TrashedLogs.
             }

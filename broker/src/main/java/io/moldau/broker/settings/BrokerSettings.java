@@ -1,6 +1,5 @@
 package io.moldau.broker.settings;
 
-import io.moldau.broker.config.TrashKeys;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.config.AddressLimits;
 import io.moldau.broker.config.BalanceKeys;
@@ -20,6 +19,7 @@ import io.moldau.broker.config.ShareCoordinatorKeys;
 import io.moldau.broker.config.TopicConfigKeys;
 import io.moldau.broker.config.TopicDefaultKeys;
 import io.moldau.broker.config.TransactionKeys;
+import io.moldau.broker.config.TrashKeys;
 import io.moldau.broker.coordinator.group.ConsumerGroupConfig;
 import io.moldau.broker.coordinator.group.GroupCoordinatorConfig;
 import io.moldau.broker.coordinator.group.OffsetsTopic;
@@ -248,38 +248,40 @@ public class BrokerSettings {
 
     public ControllerSettings controller() {
         return new ControllerSettings(
-                config.get(TopicDefaultKeys.NUM_PARTITIONS),
-                config.get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR),
-                config.get(TopicDefaultKeys.DELETE_TOPIC_ENABLE),
-                config.get(TopicDefaultKeys.UNCLEAN_LEADER_ELECTION_ENABLE),
-                config.get(TopicDefaultKeys.MIN_INSYNC_REPLICAS),
-                config.get(MoldauKeys.DURABILITY).equals("flushed"),
-                config.get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS),
-                // Raft has heartbeats of its own; a record that says nothing would only keep disks awake.
-                0,
-                new ControllerSettings.LeaderBalance(
-                        config.get(TopicDefaultKeys.AUTO_LEADER_REBALANCE_ENABLE),
-                        TimeUnit.SECONDS.toMillis(config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                        balancer()),
-                config.interBrokerListener(),
-                Map.of(
-                        FeaturesImage.METADATA_VERSION,
-                        METADATA_VERSION,
-                        FeaturesImage.ELIGIBLE_LEADER_REPLICAS,
-                        ELIGIBLE_LEADER_REPLICAS,
-                        FeaturesImage.TRANSACTION_VERSION,
-                        TRANSACTION_VERSION,
-                        FeaturesImage.GROUP_VERSION,
-                        GROUP_VERSION,
-                        FeaturesImage.STREAMS_VERSION,
-                        STREAMS_VERSION,
-                        FeaturesImage.SHARE_VERSION,
-                        SHARE_VERSION,
-                        MoldauVersion.FEATURE,
-                        MoldauVersion.LATEST.level()),
-                new ControllerSettings.MutationWindow(
-                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_NUM),
-                        config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS))).withTrashMs(config.get(TrashKeys.TRASH_MS));
+                        config.get(TopicDefaultKeys.NUM_PARTITIONS),
+                        config.get(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR),
+                        config.get(TopicDefaultKeys.DELETE_TOPIC_ENABLE),
+                        config.get(TopicDefaultKeys.UNCLEAN_LEADER_ELECTION_ENABLE),
+                        config.get(TopicDefaultKeys.MIN_INSYNC_REPLICAS),
+                        config.get(MoldauKeys.DURABILITY).equals("flushed"),
+                        config.get(ClusterKeys.BROKER_SESSION_TIMEOUT_MS),
+                        // Raft has heartbeats of its own; a record that says nothing would only keep disks awake.
+                        0,
+                        new ControllerSettings.LeaderBalance(
+                                config.get(TopicDefaultKeys.AUTO_LEADER_REBALANCE_ENABLE),
+                                TimeUnit.SECONDS.toMillis(
+                                        config.get(TopicDefaultKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
+                                balancer()),
+                        config.interBrokerListener(),
+                        Map.of(
+                                FeaturesImage.METADATA_VERSION,
+                                METADATA_VERSION,
+                                FeaturesImage.ELIGIBLE_LEADER_REPLICAS,
+                                ELIGIBLE_LEADER_REPLICAS,
+                                FeaturesImage.TRANSACTION_VERSION,
+                                TRANSACTION_VERSION,
+                                FeaturesImage.GROUP_VERSION,
+                                GROUP_VERSION,
+                                FeaturesImage.STREAMS_VERSION,
+                                STREAMS_VERSION,
+                                FeaturesImage.SHARE_VERSION,
+                                SHARE_VERSION,
+                                MoldauVersion.FEATURE,
+                                MoldauVersion.LATEST.level()),
+                        new ControllerSettings.MutationWindow(
+                                config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_NUM),
+                                config.get(QuotaKeys.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS)))
+                .withTrashMs(config.get(TrashKeys.TRASH_MS));
     }
 
     /// What controllers know of logging in. Hashes passwords: some milliseconds for each initial user.

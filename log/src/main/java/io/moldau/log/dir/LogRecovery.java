@@ -1,7 +1,7 @@
 package io.moldau.log.dir;
 
-import io.moldau.common.TopicIdPartition;
 import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;

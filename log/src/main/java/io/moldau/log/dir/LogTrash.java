@@ -1,10 +1,9 @@
 package io.moldau.log.dir;
 
-import java.util.TreeMap;
-import io.moldau.common.Uuid;
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogEnvironment;
 import io.moldau.log.LogSummary;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -185,10 +185,7 @@ public final class LogTrash {
     }
 
     private PartitionLog at(
-            LogDirectory directory,
-            TopicIdPartition partition,
-            LogConfig config,
-            @Nullable LogSummary summary) {
+            LogDirectory directory, TopicIdPartition partition, LogConfig config, @Nullable LogSummary summary) {
         return new PartitionLog(partition, directory.path(), config, environment, directory, summary);
     }
 

@@ -225,10 +225,10 @@ public final class ProducerStates {
     }
 
     /// What was asked under before is worth nothing from here on. A marker in the epoch of the question is the end of
-    /// the transaction before.
+    /// the transaction before, and one in an earlier epoch an end that the topic missed while it was deleted.
     private void endVerification(RecordBatch batch) {
         var asked = verifications.of(batch.producerId());
-        if (asked != null && !(asked.bumpsEpoch && batch.isControl() && batch.producerEpoch() == asked.epoch())) {
+        if (asked != null && !(asked.bumpsEpoch && batch.isControl() && batch.producerEpoch() <= asked.epoch())) {
             verifications.end(batch.producerId());
         }
     }

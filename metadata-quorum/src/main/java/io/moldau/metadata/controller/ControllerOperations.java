@@ -1,8 +1,5 @@
 package io.moldau.metadata.controller;
 
-import io.moldau.metadata.message.UndeleteTopicResponse;
-import io.moldau.metadata.message.UndeleteTopicRequest;
-import io.moldau.metadata.controller.op.TrashCalls;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
@@ -32,10 +29,13 @@ import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.controller.op.RegisterController;
 import io.moldau.metadata.controller.op.RestoreCalls;
+import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
 import io.moldau.metadata.message.AllocateProducerIdsRequest;
 import io.moldau.metadata.message.BackupStatusResponse;
+import io.moldau.metadata.message.UndeleteTopicRequest;
+import io.moldau.metadata.message.UndeleteTopicResponse;
 import io.moldau.metadata.partition.StripedReplicaPlacer;
 import io.moldau.metadata.quorum.Voter;
 import io.moldau.wire.message.AlterClientQuotasRequestData;

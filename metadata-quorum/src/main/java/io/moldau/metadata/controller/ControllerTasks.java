@@ -1,11 +1,11 @@
 package io.moldau.metadata.controller;
 
-import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
 /// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
 import io.moldau.metadata.controller.op.PermitStop;
+import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.controller.op.VacateBrokers;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.List;

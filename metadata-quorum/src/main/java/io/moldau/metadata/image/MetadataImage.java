@@ -1,11 +1,11 @@
 package io.moldau.metadata.image;
 
-import org.jspecify.annotations.Nullable;
-import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 

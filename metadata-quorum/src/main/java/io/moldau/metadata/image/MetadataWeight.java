@@ -96,7 +96,8 @@ public record MetadataWeight(long topicBytes, long otherBytes, Map<Integer, Inte
                     topicBytes += ofPartition(record.getPartition().getReplicasList(), replicas);
                 case UNDELETE_TOPIC -> {
                     var back = of(image.trash()
-                            .existing(MetadataRecords.uuid(record.getUndeleteTopic().getTopicId())));
+                            .existing(MetadataRecords.uuid(
+                                    record.getUndeleteTopic().getTopicId())));
                     topicBytes += back.topicBytes;
                     otherBytes += back.otherBytes;
                     back.replicas.forEach((broker, count) -> replicas.merge(broker, count, Integer::sum));

@@ -1,6 +1,5 @@
 package io.moldau.broker.component.replicas;
 
-import io.moldau.broker.replica.TrashedLogs;
 import io.moldau.broker.api.metadata.AlterReplicaLogDirsHandler;
 import io.moldau.broker.api.metadata.DescribeLogDirsHandler;
 import io.moldau.broker.component.Component;
@@ -35,6 +34,7 @@ import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.replica.StrayLogs;
 import io.moldau.broker.replica.TailCache;
 import io.moldau.broker.replica.TopicSettings;
+import io.moldau.broker.replica.TrashedLogs;
 import io.moldau.broker.replica.fetch.FetcherSettings;
 import io.moldau.broker.replica.fetch.PeerLeaderEndpoint;
 import io.moldau.broker.replica.fetch.ReplicaFetchers;

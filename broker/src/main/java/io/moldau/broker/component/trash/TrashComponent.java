@@ -69,7 +69,9 @@ public final class TrashComponent implements Component {
             if (failure == null) {
                 reclaimed.addAndGet(response.getPurgedCount());
                 batch = Math.min(MAX_BATCH, 2 * oldest.size());
-                LOG.warn("Purged deleted topics early because a disk is short of space topics={}", response.getPurgedCount());
+                LOG.warn(
+                        "Purged deleted topics early because a disk is short of space topics={}",
+                        response.getPurgedCount());
             } else {
                 LOG.warn("A disk is short of space, and the trash was not purged reason={}", failure.toString());
             }

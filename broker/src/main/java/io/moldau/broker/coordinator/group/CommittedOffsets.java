@@ -1,7 +1,5 @@
 package io.moldau.broker.coordinator.group;
 
-import java.util.function.Supplier;
-import io.moldau.metadata.image.MetadataImage;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
@@ -14,6 +12,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.memory.Claim;
 import io.moldau.common.time.Durations;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.OffsetCommitRequestData;
 import io.moldau.wire.message.OffsetCommitResponseData;
 import io.moldau.wire.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The committed offsets of the groups of one shard. Owned by its [GroupShard]; pure.
@@ -367,7 +367,9 @@ final class CommittedOffsets {
                 return true;
             }
             var topic = image.get().topics().topic(partition.topic());
-            var former = topic == null ? null : image.get().trash().formerNames().byId().get(topic.id());
+            var former = topic == null
+                    ? null
+                    : image.get().trash().formerNames().byId().get(topic.id());
             for (var name : former == null ? Set.<String>of() : former.keySet()) {
                 var key = new TopicPartition(name, partition.partition());
                 var there = ofProducer.get(key);
@@ -514,7 +516,9 @@ final class CommittedOffsets {
     /// Removes orphaned offsets, committed or pending in a transaction, and tries again until they are gone.
     /// Those of topics that are in the trash or were undeleted are moved instead.
     private void removeIf(
-            BiPredicate<TopicPartition, CommittedOffset> isOrphan, TrashedOffsets trash, CoordinatorResult.Builder out) {
+            BiPredicate<TopicPartition, CommittedOffset> isOrphan,
+            TrashedOffsets trash,
+            CoordinatorResult.Builder out) {
         boolean moving = false;
         var groupIds = new LinkedHashSet<>(offsets.keySet());
         groupIds.addAll(pending.keySet());

@@ -110,7 +110,7 @@ record TrashedOffsets(MetadataImage image, Map<String, Uuid> deleted) {
     /// Writes what brings a group's offsets home and removes the hidden ones of purged topics. Any prefix of the
     /// records loses no offset.
     ///
-    /// @param isPending whether a transaction is committing under a key. Any record for that key would cancel the commit
+    /// @param isPending whether a transaction is committing under a key. Any record for that key would cancel it
     /// @return whether something was written or is left to do
     boolean move(
             String groupId,

@@ -1,13 +1,13 @@
 package io.moldau.broker.coordinator.transaction;
 
-import io.moldau.log.dir.TrashNames;
-import io.moldau.common.Uuid;
 import io.moldau.broker.peer.BrokerRequests;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.time.Deadline;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.WriteTxnMarkersRequestData;
 import io.moldau.wire.message.WriteTxnMarkersRequestData.WritableTxnMarker;

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 /// The ends of transactions that a topic missed while it was in the trash.
 ///
 /// Such a transaction completes at once, as for any deleted topic. With it the shard stores a prepared transaction
-/// under an id of its own, for one topic id and one producer. Its markers are sent after the undelete, and it is dropped
+/// under an id of its own, for one topic id and one producer. Its markers are sent after the undelete, and it is
+/// dropped
 /// with the purge. Pure.
 final class ParkedEnds {
     private static final String PREFIX = "__moldau_parked~";

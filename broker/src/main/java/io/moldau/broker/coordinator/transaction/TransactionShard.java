@@ -1,8 +1,5 @@
 package io.moldau.broker.coordinator.transaction;
 
-import java.util.LinkedHashMap;
-import java.util.function.Supplier;
-import io.moldau.metadata.image.MetadataImage;
 import io.moldau.broker.coordinator.runtime.Completion;
 import io.moldau.broker.coordinator.runtime.CoordinatorMemory;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
@@ -21,12 +18,14 @@ import io.moldau.common.Errors;
 import io.moldau.common.Invariant;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.memory.Claim;
+import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.DescribeTransactionsResponseData;
 import io.moldau.wire.message.DescribeTransactionsResponseData.TopicData;
 import io.moldau.wire.message.ListTransactionsResponseData;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transactional ids that fall on one partition of `__transaction_state`: who may write under them, and how their

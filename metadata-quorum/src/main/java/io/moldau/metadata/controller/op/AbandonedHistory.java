@@ -1,10 +1,10 @@
 package io.moldau.metadata.controller.op;
 
-import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.partition.EpochGenerations;
 import io.moldau.metadata.record.MetadataRecord;

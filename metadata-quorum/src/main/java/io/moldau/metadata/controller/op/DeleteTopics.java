@@ -1,6 +1,5 @@
 package io.moldau.metadata.controller.op;
 
-import java.util.function.LongSupplier;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -10,8 +9,6 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.record.MetadataRecord;
-import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.wire.message.DeleteTopicsRequestData;
 import io.moldau.wire.message.DeleteTopicsRequestData.DeleteTopicState;
 import io.moldau.wire.message.DeleteTopicsResponseData;
@@ -22,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes topics by name or by id; each succeeds or fails by itself.

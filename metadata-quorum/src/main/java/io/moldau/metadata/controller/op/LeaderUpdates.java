@@ -1,12 +1,12 @@
 package io.moldau.metadata.controller.op;
 
-import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;

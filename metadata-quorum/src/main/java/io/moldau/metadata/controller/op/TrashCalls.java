@@ -1,6 +1,7 @@
 package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.ControllerSettings;
@@ -25,7 +26,6 @@ import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.UndeleteTopicRecord;
-import io.moldau.common.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,11 +114,11 @@ public final class TrashCalls {
         return ControllerResult.of(records, response.build());
     }
 
-    private static ControllerResult<UndeleteTopicResponse> repeated(
-            @Nullable TopicImage live, Uuid id, String name) {
+    private static ControllerResult<UndeleteTopicResponse> repeated(@Nullable TopicImage live, Uuid id, String name) {
         if (live == null) {
             throw new ApiException(
-                    Errors.UNKNOWN_TOPIC_ID, "No topic with the id " + id + " is in the trash. It may have been purged.");
+                    Errors.UNKNOWN_TOPIC_ID,
+                    "No topic with the id " + id + " is in the trash. It may have been purged.");
         }
         if (!live.name().equals(name)) {
             throw new ApiException(

@@ -40,7 +40,8 @@ public final class TrashPolicy {
         if (!image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3)) {
             return 0;
         }
-        String override = image.configs().overrides(ConfigResource.brokerDefault()).get(KEY);
+        String override =
+                image.configs().overrides(ConfigResource.brokerDefault()).get(KEY);
         try {
             return override == null ? configuredMs : Math.max(0, Long.parseLong(override.strip()));
         } catch (NumberFormatException ofAnotherRelease) {

@@ -1,6 +1,6 @@
 package io.moldau.ops.cli;
 
-import io.moldau.common.Durations;
+import io.moldau.common.time.Durations;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.message.ListTrashRequest;
 import io.moldau.metadata.message.ListTrashResponse;
@@ -105,7 +105,11 @@ final class TrashCommand {
     @Command(
             name = "undelete",
             description = "Brings a deleted topic back with its id, records, settings and group offsets.",
-            footer = {"", "Examples:", "  moldau topics undelete orders", "  moldau topics undelete orders --as orders-old"
+            footer = {
+                "",
+                "Examples:",
+                "  moldau topics undelete orders",
+                "  moldau topics undelete orders --as orders-old"
             })
     static final class Undelete extends ClusterCommand {
         @Parameters(paramLabel = "TOPIC", description = "Its name, or its id if several in the trash have that name.")
@@ -205,7 +209,9 @@ final class TrashCommand {
                     Map.of("purged", purged.stream().map(TrashCommand::json).toList()),
                     purged.isEmpty()
                             ? "Nothing to purge."
-                            : purged.stream().map(TrashEntry::getName).collect(Collectors.joining(", ", "Purged: ", ".")));
+                            : purged.stream()
+                                    .map(TrashEntry::getName)
+                                    .collect(Collectors.joining(", ", "Purged: ", ".")));
             return DONE;
         }
     }

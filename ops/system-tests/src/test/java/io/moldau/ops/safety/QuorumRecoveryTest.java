@@ -137,6 +137,8 @@ class QuorumRecoveryTest {
                 Integer.toString(id),
                 "process.roles",
                 "controller",
+                "moldau.topic.trash.ms",
+                "0",
                 "listeners",
                 "CONTROLLER://" + controllers.get(id));
     }

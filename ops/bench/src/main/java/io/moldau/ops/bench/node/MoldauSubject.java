@@ -25,6 +25,8 @@ public record MoldauSubject(String name, Path launcher, String heap) implements 
             option(words, "controller.listener.names", "CONTROLLER");
             option(words, "controller.quorum.voters", node.voters());
         }
+        // Cells need the space of deleted topics back, and Kafka has no trash.
+        option(words, "moldau.topic.trash.ms", "0");
         node.common().forEach((key, value) -> option(words, key, value));
         return StartPlan.of(words, heap.isEmpty() ? Map.of() : Map.of("MOLDAU_HEAP", heap));
     }
