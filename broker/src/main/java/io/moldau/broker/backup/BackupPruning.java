@@ -3,9 +3,11 @@ package io.moldau.broker.backup;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
+import io.moldau.log.store.StoreException.Kind;
 import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 /// Deletes old cuts of one source, and the objects that nothing needs then. It may run beside a backup.
 ///
 /// The order is what makes that safe. A run writes its checkpoint before it uploads, then checks that the cut which it
-/// continues still exists, and deletes the checkpoint after it has written its own cut. So cuts are deleted first,
-/// then objects are listed, then checkpoints are read, and the remaining cuts last.
+/// continues still exists, and deletes the checkpoint after it has written its own cut. So objects are listed and cuts
+/// are deleted first, then checkpoints are read, and the remaining cuts last.
 public record BackupPruning(BackupStore store, String source) {
     /// A run rewrites its checkpoint far more often. One that finds it deleted gives up.
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
@@ -25,42 +27,97 @@ public record BackupPruning(BackupStore store, String source) {
 
     /// Keeps what a restore to `sinceMs` or any later time needs, and so always the newest cut.
     ///
-    /// @throws StoreException before any record is deleted, if a kept cut, checkpoint or page cannot be read
+    /// @throws StoreException before anything is deleted, if the newest cut lacks an object; before any record is
+    ///     deleted, if a kept cut, checkpoint or page cannot be read
     public Result prune(long sinceMs, long nowMs) throws StoreException {
         String own = source + "/";
-        List<CutName> cuts = store.names(BackupStore.CUTS, own);
+        ObjectStore objects = store.objects();
+        List<CutName> cuts = cuts();
+        Map<String, Long> unused = new TreeMap<>();
+        objects.forEach(BackupStore.DATA + own, entry -> unused.put(entry.key(), entry.size()));
+        Set<String> unfinished = new HashSet<>();
+        objects.abortUploads(BackupStore.DATA + own, key -> {
+            unfinished.add(key);
+            return false;
+        });
+        requireComplete(cuts.getFirst(), unused);
+
         List<CutName> old =
                 cuts.stream().filter(cut -> cut.timeMs() <= sinceMs).skip(1).toList();
         for (CutName cut : old.reversed()) {
             store.delete(BackupStore.CUTS, cut);
         }
-        store.objects().forEach(BackupStore.RUNNING + own, checkpoint -> {
+        objects.forEach(BackupStore.RUNNING + own, checkpoint -> {
             if (nowMs - checkpoint.modifiedMs() > ABANDONED_MS) {
-                store.objects().delete(List.of(checkpoint.key()));
+                objects.delete(List.of(checkpoint.key()));
             }
         });
-        Map<String, Long> unused = new TreeMap<>();
-        store.objects().forEach(BackupStore.DATA + own, entry -> unused.put(entry.key(), entry.size()));
-        for (String area : List.of(BackupStore.RUNNING, BackupStore.CUTS)) {
-            for (CutName name : store.names(area, own)) {
-                keep(store.read(area, name), unused.keySet());
-                if (area.equals(BackupStore.RUNNING)) {
-                    unused.keySet().removeIf(key -> key.contains(name.run()));
-                }
-            }
+
+        var pages = new VisitedPages();
+        for (CutName running : store.names(BackupStore.RUNNING, own)) {
+            keep(checkpoint(running), pages, unused.keySet());
+            unused.keySet().removeIf(key -> key.contains(running.run()));
+            unfinished.removeIf(key -> key.contains(running.run()));
         }
+        for (CutName cut : cuts().reversed()) {
+            keep(store.read(cut), pages, unused.keySet());
+        }
+        pages.keys().forEach(unused::remove);
+
         List<String> keys = List.copyOf(unused.keySet());
         for (int from = 0; from < keys.size(); from += ObjectStore.MAX_KEYS) {
-            store.objects().delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.MAX_KEYS)));
+            objects.delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.MAX_KEYS)));
+        }
+        if (!unfinished.isEmpty()) {
+            objects.abortUploads(BackupStore.DATA + own, unfinished::contains);
         }
         long bytes = unused.values().stream().mapToLong(Long::longValue).sum();
         return new Result(old.size(), cuts.size() - old.size(), keys.size(), bytes);
     }
 
-    private void keep(SavedCut cut, Set<String> unused) throws StoreException {
+    /// An empty listing is no evidence that the records are unused.
+    private List<CutName> cuts() throws StoreException {
+        List<CutName> cuts = store.names(BackupStore.CUTS, source + "/");
+        if (cuts.isEmpty()) {
+            throw new StoreException(Kind.NOT_FOUND, store.objects().location() + " has no backup of " + source + ".");
+        }
+        return cuts;
+    }
+
+    /// The older cuts may be the only ones that can be restored.
+    private void requireComplete(CutName newest, Map<String, Long> sizes) throws StoreException {
+        for (SavedChain chain : store.read(newest).getChainsList()) {
+            String prefix = BackupStore.prefix(source, chain);
+            for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> true)) {
+                String name = prefix + piece.getName();
+                if (sizes.getOrDefault(Pieces.recordsKey(name), -1L) != piece.getBytes()
+                        || !sizes.containsKey(Pieces.indexKey(name))) {
+                    throw new StoreException(
+                            Kind.CORRUPT,
+                            "Nothing was pruned: the piece '" + name + "' of the newest cut is missing or truncated."
+                                    + " Run 'moldau backup create --full' first.");
+                }
+            }
+        }
+    }
+
+    /// A run that has ended since the listing has its cut among those that are listed next.
+    private SavedCut checkpoint(CutName name) throws StoreException {
+        try {
+            return store.read(BackupStore.RUNNING, name);
+        } catch (StoreException e) {
+            if (e.kind() != Kind.NOT_FOUND) {
+                throw e;
+            }
+            return SavedCut.getDefaultInstance();
+        }
+    }
+
+    private void keep(SavedCut cut, VisitedPages pages, Set<String> unused) throws StoreException {
         for (SavedChain chain : cut.getChainsList()) {
             String prefix = BackupStore.prefix(source, chain);
-            for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), unused::remove)) {
+            long start = chain.getStartOffset();
+            for (SavedRange piece : store.pieces(prefix, chain, start, key -> pages.visit(key, start))) {
                 Pieces.keys(prefix + piece.getName()).forEach(unused::remove);
             }
         }

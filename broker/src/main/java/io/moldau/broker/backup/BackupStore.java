@@ -17,7 +17,9 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The layout of backups in a store. Every method blocks.
@@ -65,12 +67,16 @@ public record BackupStore(ObjectStore objects) {
     /// @param source may be empty if the store has only one
     public CutName find(String source, long atMs) throws StoreException {
         List<CutName> cuts = names(CUTS, source.isEmpty() ? "" : source + "/");
-        List<String> sources = cuts.stream().map(CutName::source).distinct().toList();
+        Map<String, String> sources = new TreeMap<>();
+        for (CutName cut : cuts) {
+            sources.computeIfAbsent(
+                    cut.source(), id -> id + " (newest cut " + Instant.ofEpochMilli(cut.timeMs()) + ")");
+        }
         if (sources.size() > 1) {
             throw new StoreException(
                     Kind.MISCONFIGURED,
-                    objects.location() + " has backups of several clusters. Choose with --source among " + sources
-                            + ".");
+                    objects.location() + " has backups of several clusters. Choose with --source among "
+                            + String.join(", ", sources.values()) + ".");
         }
         String none = cuts.isEmpty()
                 ? " has no backup" + (source.isEmpty() ? "." : " of " + source + ".")
@@ -116,8 +122,8 @@ public record BackupStore(ObjectStore objects) {
 
     /// The pieces with records of the chain from `offset` on, in order.
     ///
-    /// @param pages receives the key of each page that is read
-    public List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Consumer<String> pages)
+    /// @param pages decides by its key whether a page is read; if not, its pieces and all older ones are left out
+    public List<SavedRange> pieces(String prefix, SavedChain chain, long offset, Predicate<String> pages)
             throws StoreException {
         var pieces = new ArrayList<SavedRange>();
         SavedPage page = chain.getNewest();
@@ -125,11 +131,10 @@ public record BackupStore(ObjectStore objects) {
             page.getPiecesList().reversed().stream()
                     .filter(it -> it.getEndOffset() > offset)
                     .forEach(pieces::add);
-            if (!page.hasOlder() || page.getOlder().getEndOffset() <= offset) {
+            String key = prefix + page.getOlder().getName();
+            if (!page.hasOlder() || page.getOlder().getEndOffset() <= offset || !pages.test(key)) {
                 return pieces.reversed();
             }
-            String key = prefix + page.getOlder().getName();
-            pages.accept(key);
             page = parse(PAGE, key, SavedPage.parser());
         }
     }

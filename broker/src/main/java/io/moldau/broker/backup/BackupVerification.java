@@ -20,6 +20,7 @@ public final class BackupVerification {
     private final LongConsumer progress;
     private final Set<String> checked = new HashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
+    private final VisitedPages pages = new VisitedPages();
     private long bytes;
 
     /// @param progress receives the bytes that were verified so far
@@ -38,7 +39,8 @@ public final class BackupVerification {
                 String subject = topics.get(chain.getTopicId()) + "-" + chain.getPartition() + ": ";
                 String prefix = BackupStore.prefix(name.source(), chain);
                 noting(subject, () -> {
-                    for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> {})) {
+                    long start = chain.getStartOffset();
+                    for (SavedRange piece : store.pieces(prefix, chain, start, key -> pages.visit(key, start))) {
                         noting(subject, () -> verify(prefix, piece));
                     }
                 });

@@ -16,7 +16,7 @@ public final class SavedBatches {
     public static List<RecordBatch> of(BackupStore store, CutName cut, SavedChain chain) throws StoreException {
         String prefix = BackupStore.prefix(cut.source(), chain);
         var batches = new ArrayList<RecordBatch>();
-        for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> {})) {
+        for (SavedRange piece : store.pieces(prefix, chain, chain.getStartOffset(), _ -> true)) {
             for (PieceIndex.Chunk chunk : store.chunks(prefix, piece)) {
                 batches.addAll(RecordBatches.toList(store.batches(prefix, piece, chunk)));
             }

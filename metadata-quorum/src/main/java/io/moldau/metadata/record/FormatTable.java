@@ -250,15 +250,18 @@ final class FormatTable {
             // Level 3: backups
             row(LEVEL_3, "MetadataRecord", "backup restore"),
             row(LEVEL_3, "BackupRecord.Run", "broker_id copied_bytes remaining_offsets"),
-            row(LEVEL_3, "BackupRecord.Result", "cut cut_ms copied_bytes missed_offsets"),
-            row(LEVEL_3, "BackupRecord", "requested started finished run last problem"),
+            row(LEVEL_3, "BackupRecord.Result", "cut cut_ms copied_bytes missed_offsets store full"),
+            row(LEVEL_3, "BackupRecord", "requested started finished run last problem full"),
             row(LEVEL_3, "RestoreRecord.Phase", "NONE REQUESTED IMPORTING LOADING OPEN FINISHED"),
-            row(LEVEL_3, "RestoreRecord.Wanted", "cluster at_ms replicas"),
+            row(LEVEL_3, "RestoreRecord.Wanted", "cluster at_ms replicas excluded_topics"),
             row(LEVEL_3, "RestoreRecord.Load", "broker_id broker_epoch loaded_offsets total_offsets complete problem"),
-            row(LEVEL_3, "RestoreRecord", "phase attempt wanted cut cut_ms opened_ms loads problem skipped_settings"),
+            row(
+                    LEVEL_3,
+                    "RestoreRecord",
+                    "phase attempt wanted cut cut_ms opened_ms loads problem skipped_settings reduced_topics"),
             row(LEVEL_3, "BackupStatusRequest", ""),
-            row(LEVEL_3, "BackupStatusResponse", "backup restore leaderships"),
-            row(LEVEL_3, "CreateBackupRequest", ""),
+            row(LEVEL_3, "BackupStatusResponse", "backup restore leaderships absent_brokers"),
+            row(LEVEL_3, "CreateBackupRequest", "full"),
             row(LEVEL_3, "StartRestoreRequest", "wanted"),
             row(LEVEL_3, "FinishRestoreRequest", ""),
             row(LEVEL_3, "ReportBackupRequest", "broker_id broker_epoch ticket run result problem taking_cut seen"),
@@ -285,7 +288,7 @@ final class FormatTable {
             row(
                     LEVEL_3,
                     "SavedCut",
-                    "time_ms chains topics records next_producer_id log_bytes copied_bytes missed_offsets"));
+                    "time_ms chains topics records next_producer_id log_bytes copied_bytes missed_offsets full"));
 
     private FormatTable() {}
 

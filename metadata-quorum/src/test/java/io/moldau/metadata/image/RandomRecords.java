@@ -12,6 +12,7 @@ import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.Placed;
+import io.moldau.metadata.record.BackupRecord;
 import io.moldau.metadata.record.BrokerRegistrationChangeRecord;
 import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.FeatureLevelRecord;
@@ -25,6 +26,7 @@ import io.moldau.metadata.record.RemoveDelegationTokenRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.RemoveUserScramCredentialRecord;
 import io.moldau.metadata.record.ReplicaList;
+import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.metadata.record.UndeleteTopicRecord;
 import io.moldau.metadata.record.UnregisterBrokerRecord;
@@ -50,9 +52,11 @@ public final class RandomRecords {
     public List<MetadataRecord> next(MetadataImage image) {
         List<TopicImage> topics = new ArrayList<>(image.topics().topics());
         List<BrokerRegistration> brokers = new ArrayList<>(image.cluster().brokers());
-        return switch (random.nextInt(18)) {
+        boolean level3 = image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3);
+        return switch (random.nextInt(19)) {
+            case 18 -> level3 ? List.of(backup()) : List.of();
             case 0, 1 -> newTopic(image);
-            case 17 -> topics.isEmpty() ? List.of() : List.of(tier(pick(topics)));
+            case 17 -> topics.isEmpty() || !level3 ? List.of() : List.of(tier(pick(topics)));
             case 2 -> topics.isEmpty() ? List.of() : delete(image, pick(topics));
             case 3, 4, 5, 6 -> topics.isEmpty() ? List.of() : changePartition(pick(topics));
             case 7 -> List.of(config());
@@ -75,6 +79,18 @@ public final class RandomRecords {
                         .setLevel(random.nextInt(3))
                         .build()));
         };
+    }
+
+    private MetadataRecord backup() {
+        return random.nextBoolean()
+                ? BackupState.recordOf(BackupRecord.newBuilder()
+                        .setRequested(random.nextInt(3))
+                        .setFull(random.nextInt(2))
+                        .build())
+                : BackupState.recordOf(RestoreRecord.newBuilder()
+                        .setPhaseValue(random.nextInt(RestoreRecord.Phase.FINISHED_VALUE + 1))
+                        .setAttempt(random.nextInt(2))
+                        .build());
     }
 
     private MetadataRecord tier(TopicImage topic) {

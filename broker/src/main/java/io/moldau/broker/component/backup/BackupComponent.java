@@ -151,9 +151,11 @@ public final class BackupComponent implements Component, MetadataPublisher {
     /// A cluster without topics writes nothing: it may be waiting for a restore from the same store.
     private boolean isDue(MetadataImage image) {
         long intervalMs = intervalMs(image);
-        long lastMs = Math.max(endedMs, image.backups().backup().getLast().getCutMs());
+        long nowMs = node.time().milliseconds();
+        long cutMs = image.backups().backup().getLast().getCutMs();
+        // Both distances are absolute, or a clock that was once ahead would stop the schedule until that time.
         return intervalMs > 0
-                && node.time().milliseconds() - lastMs >= intervalMs
+                && Math.min(Math.abs(nowMs - endedMs), Math.abs(nowMs - cutMs)) >= intervalMs
                 && image.features().moldauVersion().isAtLeast(MoldauVersion.LEVEL_3)
                 && !image.topics().topics().isEmpty();
     }

@@ -5,6 +5,8 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.metadata.controller.op.BackupCalls;
 import io.moldau.metadata.controller.op.RestoreCalls;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -29,6 +31,10 @@ public record BackupContext(
         return configuredStore.orElseThrow(() -> new ApiException(
                 Errors.INVALID_CONFIG,
                 "Broker " + node.nodeId() + " has no moldau.backup.url. Set it on all brokers and restart them."));
+    }
+
+    MemoryShare memory() {
+        return node.platform().memory().share(MemoryUse.BACKUP);
     }
 
     long nowMs() {

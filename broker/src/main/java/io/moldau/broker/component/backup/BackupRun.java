@@ -44,6 +44,10 @@ public final class BackupRun {
     private final BackupContext context;
     private final Steps steps;
     private final long ticket;
+
+    /// As the run found it.
+    private final BackupRecord state;
+
     private final CutName checkpoint;
     private final Map<Key, SavedChain> chains = new LinkedHashMap<>();
     private final Set<String> foundCompacted = new HashSet<>();
@@ -57,6 +61,7 @@ public final class BackupRun {
     private long copiedBytes;
     private long missedOffsets;
     private long cutMs;
+    private long newestCutMs;
     private long reportedMs;
     private long checkpointMs;
 
@@ -64,7 +69,8 @@ public final class BackupRun {
         this.context = context;
         this.steps = context.steps();
         MetadataImage image = context.node().image();
-        this.ticket = image.backups().backup().getRequested();
+        this.state = image.backups().backup();
+        this.ticket = state.getRequested();
         this.checkpoint = new CutName(
                 image.cluster().incarnation().toString(),
                 context.nowMs(),
@@ -100,6 +106,9 @@ public final class BackupRun {
             LOG.error("Backup failed with an internal error", cause);
             return false;
         }
+        if (cause instanceof StoreException e && e.kind() == StoreException.Kind.MISCONFIGURED) {
+            return false;
+        }
         return ++attempts < MAX_ATTEMPTS
                 && ++idleAttempts < MAX_IDLE_ATTEMPTS
                 && context.isInCharge()
@@ -132,6 +141,8 @@ public final class BackupRun {
         store.delete(BackupStore.RUNNING, checkpoint);
         chains.clear();
         CutName cut = store.newest(BackupStore.CUTS, source());
+        requireLastCut(cut);
+        newestCutMs = cut == null ? 0 : cut.timeMs();
         CutName running = store.newest(BackupStore.RUNNING, source());
         boolean resumes = running != null && (cut == null || running.timeMs() > cut.timeMs());
         String area = resumes ? BackupStore.RUNNING : BackupStore.CUTS;
@@ -147,9 +158,28 @@ public final class BackupRun {
         begun = true;
     }
 
+    /// An unmounted directory looks like an empty store, and a backup into it would be lost with the broker's disk.
+    private void requireLastCut(@Nullable CutName newest) throws StoreException {
+        BackupRecord.Result last = state.getLast();
+        String location = context.store().objects().location();
+        boolean expected = last.getStore().equals(location)
+                && last.getCut().startsWith(source() + "/")
+                && last.getFull() == state.getFull();
+        if (expected && (newest == null || newest.timeMs() < last.getCutMs())) {
+            throw new StoreException(
+                    StoreException.Kind.MISCONFIGURED,
+                    "Broker " + context.node().nodeId() + " does not find the cut of "
+                            + Instant.ofEpochMilli(last.getCutMs()) + " in " + location
+                            + ". Check that the store is mounted, and the same on all brokers. If it was emptied on"
+                            + " purpose, run 'moldau backup create --full'.");
+        }
+    }
+
+    /// @return null if it is corrupt, or from before the last request for a full backup
     private @Nullable SavedCut readBase(String area, CutName name) throws StoreException {
         try {
-            return context.store().read(area, name);
+            SavedCut base = context.store().read(area, name);
+            return base.getFull() == state.getFull() ? base : null;
         } catch (StoreException e) {
             if (e.kind() != StoreException.Kind.CORRUPT) {
                 throw e;
@@ -199,6 +229,7 @@ public final class BackupRun {
         var copy = new PartitionCopy(context, this, target, before, compacted);
         return steps.repeat(() ->
                         copy.step(cutMs).thenComposeAsync(more -> upkeep(cut).thenApply(_ -> more), steps))
+                .whenComplete((_, _) -> copy.discardPending())
                 .thenRun(() -> {
                     into.put(target.key(), copy.chain());
                     long missed = before == null ? 0 : target.offsets().getStartOffset() - before.getEndOffset();
@@ -258,6 +289,7 @@ public final class BackupRun {
                         checkpoint,
                         SavedCut.newBuilder()
                                 .setTimeMs(checkpointMs)
+                                .setFull(state.getFull())
                                 .addAllChains(chains.values())
                                 .build());
     }
@@ -271,13 +303,21 @@ public final class BackupRun {
     }
 
     private void publish(CutAttempt cut) throws StoreException {
-        SavedCut.Builder saved =
-                cut.metadata().setTimeMs(cutMs).setCopiedBytes(copiedBytes).setMissedOffsets(missedOffsets);
+        // Restores and prunes go by the names, so a clock that went back must not make this cut look older.
+        long nameMs = Math.max(cutMs, newestCutMs + 1);
+        if (nameMs > cutMs) {
+            LOG.warn("A cut is dated after its predecessor, which is ahead of the clock aheadMs={}", nameMs - cutMs);
+        }
+        SavedCut.Builder saved = cut.metadata()
+                .setTimeMs(nameMs)
+                .setFull(state.getFull())
+                .setCopiedBytes(copiedBytes)
+                .setMissedOffsets(missedOffsets);
         for (Target target : targets) {
             saved.addChains(Objects.requireNonNull(chains.get(target.key())))
                     .setLogBytes(saved.getLogBytes() + target.offsets().getLogBytes());
         }
-        var name = new CutName(source(), cutMs, checkpoint.run());
+        var name = new CutName(source(), nameMs, checkpoint.run());
         requireCheckpoint();
         context.store().write(BackupStore.CUTS, name, saved.build());
         if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
@@ -286,13 +326,15 @@ public final class BackupRun {
         }
         result = BackupRecord.Result.newBuilder()
                 .setCut(name.path())
-                .setCutMs(cutMs)
+                .setCutMs(nameMs)
+                .setFull(state.getFull())
+                .setStore(context.store().objects().location())
                 .setCopiedBytes(copiedBytes)
                 .setMissedOffsets(missedOffsets)
                 .build();
         LOG.info(
                 "Backup complete cut={} partitions={} copiedBytes={}",
-                Instant.ofEpochMilli(cutMs),
+                Instant.ofEpochMilli(nameMs),
                 targets.size(),
                 copiedBytes);
     }
@@ -314,7 +356,7 @@ public final class BackupRun {
     }
 
     int pieceBytes() {
-        return Math.clamp(context.node().platform().memory().heapBytes() / 64, 16 << 10, 8 << 20);
+        return Math.clamp(context.memory().limit() / 2, 16 << 10, 8 << 20);
     }
 
     String newName(long offset) {

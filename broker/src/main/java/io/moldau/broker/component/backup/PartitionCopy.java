@@ -6,7 +6,6 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
-import io.moldau.log.store.ObjectContent;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.CutResponse.Offsets;
 import io.moldau.metadata.message.SavedChain;
@@ -18,7 +17,6 @@ import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +41,7 @@ final class PartitionCopy {
     private final Offsets cut;
     private final String prefix;
     private final boolean compacted;
-    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+    private final PendingPiece pending;
     private SavedChain.Builder chain;
     private long position;
     private int lastEpoch;
@@ -58,6 +56,7 @@ final class PartitionCopy {
             @Nullable SavedChain before,
             boolean compacted) {
         this.context = context;
+        this.pending = new PendingPiece(context.memory());
         this.run = run;
         this.target = target;
         this.cut = target.offsets();
@@ -82,13 +81,18 @@ final class PartitionCopy {
         position = cut.getStartOffset();
         lastEpoch = -1;
         continues = false;
-        pending.reset();
+        pending.clear();
         chain = SavedChain.newBuilder()
                 .setTopicId(cut.getTopicId())
                 .setPartition(cut.getPartition())
                 .setEndOffset(position)
                 .setLastEpoch(-1)
                 .setLeaderEpoch(cut.getLeaderEpoch());
+    }
+
+    /// Frees what was fetched and not uploaded.
+    void discardPending() {
+        pending.clear();
     }
 
     /// What is uploaded so far.
@@ -193,9 +197,7 @@ final class PartitionCopy {
             // DeleteRecords can leave the log start inside a batch.
             chain.setEndOffset(batch.baseOffset());
         }
-        byte[] bytes = new byte[batch.sizeInBytes()];
-        batch.slice().get(bytes);
-        pending.writeBytes(bytes);
+        pending.add(batch.slice());
         position = batch.nextOffset();
         lastEpoch = batch.partitionLeaderEpoch();
         return true;
@@ -207,7 +209,7 @@ final class PartitionCopy {
         long keptMs = node.resolver()
                 .logConfig(target.topic(), node.image().configs())
                 .deleteRetentionMs();
-        return context.nowMs() - chain.getCompleteMs() >= keptMs / 2;
+        return Math.abs(context.nowMs() - chain.getCompleteMs()) >= keptMs / 2;
     }
 
     private void upload() throws StoreException {
@@ -219,24 +221,23 @@ final class PartitionCopy {
             store.writePage(prefix + page.getName(), chain.getNewest());
             chain.setNewest(SavedPage.newBuilder().setOlder(page));
         }
-        ObjectContent records = ObjectContent.of(pending.toByteArray());
         long base = chain.getEndOffset();
         var piece = SavedRange.newBuilder()
                 .setName(run.newName(base))
                 .setBaseOffset(base)
                 .setEndOffset(position)
-                .setBytes(records.size());
-        var chunks = Pieces.scan(records, base, position, Pieces.CHUNK_BYTES);
+                .setBytes(pending.size());
+        var chunks = Pieces.scan(pending, base, position, Pieces.CHUNK_BYTES);
         Pieces.put(
                 store.objects(),
                 prefix + piece.getName(),
-                records,
+                pending,
                 new PieceIndex(base, position, chunks, List.of(), ByteBuffer.allocate(0)));
         chain.getNewestBuilder().addPieces(piece);
-        chain.setEndOffset(position).setLastEpoch(lastEpoch).setBytes(chain.getBytes() + records.size());
-        pending.reset();
+        chain.setEndOffset(position).setLastEpoch(lastEpoch).setBytes(chain.getBytes() + piece.getBytes());
+        pending.clear();
         // A compacted copy is only valid as a whole, from one pause of compaction.
-        run.uploaded(target, records.size(), compacted ? null : chain());
+        run.uploaded(target, piece.getBytes(), compacted ? null : chain());
     }
 
     private ApiException failed(String reason) {

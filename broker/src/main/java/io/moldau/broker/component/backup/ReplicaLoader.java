@@ -62,7 +62,7 @@ public final class ReplicaLoader {
 
     private void findReplicas() throws StoreException {
         MetadataImage image = context.node().image();
-        for (SavedChain chain : context.store().read(RestoreRun.nameOf(state)).getChainsList()) {
+        for (SavedChain chain : RestoreRun.read(context.store(), state).getChainsList()) {
             TopicImage topic = image.topics().topic(MetadataRecords.uuid(chain.getTopicId()));
             PartitionRegistration partition = topic == null ? null : topic.partition(chain.getPartition());
             if (topic == null || partition == null) {
@@ -85,8 +85,8 @@ public final class ReplicaLoader {
         CompletableFuture<?> started = partition.logEndOffset() < chain.getStartOffset()
                 ? change(partition, done -> partition.startAgainAsFollower(term, chain.getStartOffset(), done))
                 : Steps.END;
-        return started.thenCompose(_ -> steps.run(
-                        () -> pieces.addAll(context.store().pieces(prefix, chain, partition.logEndOffset(), _ -> {}))))
+        return started.thenCompose(_ -> steps.run(() ->
+                        pieces.addAll(context.store().pieces(prefix, chain, partition.logEndOffset(), _ -> true))))
                 .thenCompose(_ -> steps.each(
                         pieces,
                         piece -> load(partition, term, prefix, piece).thenCompose(_ -> {
@@ -121,7 +121,9 @@ public final class ReplicaLoader {
                     while (batches.next() && batches.batch().nextOffset() <= partition.logEndOffset()) {
                         bytes.position(batches.nextPosition());
                     }
-                    return append(partition, term, bytes.slice());
+                    CompletableFuture<Boolean> appended = append(partition, term, bytes.slice());
+                    context.memory().reserve(chunk.size());
+                    return appended.whenComplete((_, _) -> context.memory().release(chunk.size()));
                 }));
     }
 

@@ -8,10 +8,14 @@ import io.moldau.log.store.StoreException;
 import io.moldau.metadata.message.AdvanceRestoreRequest;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedTopic;
+import io.moldau.metadata.record.Id;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.RestoreRecord;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /// What the broker in charge does in each phase of a restore. Every phase can be repeated. Owned by its steps.
@@ -34,12 +38,19 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         if (state.getPhase() == RestoreRecord.Phase.REQUESTED) {
             CutName name =
                     store.find(state.getWanted().getCluster(), state.getWanted().getAtMs());
+            SavedCut found = store.read(name);
+            Set<String> unknown = new TreeSet<>(state.getWanted().getExcludedTopicsList());
+            found.getTopicsList().forEach(topic -> unknown.remove(topic.getName()));
+            if (!unknown.isEmpty()) {
+                throw new ApiException(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION, "The cut has no topic to exclude for " + unknown + ".");
+            }
             return List.of(AdvanceRestoreRequest.newBuilder()
                     .setCut(name.path())
                     .setCutMs(name.timeMs())
-                    .setNextProducerId(store.read(name).getNextProducerId()));
+                    .setNextProducerId(found.getNextProducerId()));
         }
-        SavedCut cut = store.read(nameOf(state));
+        SavedCut cut = read(store, state);
         // Rights come with the last request, so that they cannot stop the restore.
         boolean importing = state.getPhase() == RestoreRecord.Phase.IMPORTING;
         var requests = new ArrayList<>(List.of(AdvanceRestoreRequest.newBuilder()));
@@ -65,6 +76,25 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         }
         requests.add(AdvanceRestoreRequest.newBuilder());
         return records;
+    }
+
+    /// The chosen cut, without the excluded topics.
+    static SavedCut read(BackupStore store, RestoreRecord state) throws StoreException {
+        SavedCut cut = store.read(nameOf(state));
+        Set<String> excluded = Set.copyOf(state.getWanted().getExcludedTopicsList());
+        Set<Id> left = new HashSet<>();
+        SavedCut.Builder wanted = cut.toBuilder().clearTopics().clearChains();
+        for (SavedTopic topic : cut.getTopicsList()) {
+            if (excluded.contains(topic.getName())) {
+                left.add(topic.getId());
+            } else {
+                wanted.addTopics(topic);
+            }
+        }
+        cut.getChainsList().stream()
+                .filter(chain -> !left.contains(chain.getTopicId()))
+                .forEach(wanted::addChains);
+        return wanted.build();
     }
 
     static CutName nameOf(RestoreRecord state) {

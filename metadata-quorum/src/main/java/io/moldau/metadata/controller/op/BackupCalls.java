@@ -4,6 +4,7 @@ import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.image.BackupState;
+import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.BackupStatusRequest;
@@ -11,6 +12,7 @@ import io.moldau.metadata.message.BackupStatusResponse;
 import io.moldau.metadata.message.CreateBackupRequest;
 import io.moldau.metadata.message.ReportBackupRequest;
 import io.moldau.metadata.record.BackupRecord;
+import io.moldau.metadata.record.RestoreRecord;
 import java.util.List;
 
 /// The controller's part in a backup: it keeps requests and progress. A broker does the work.
@@ -48,15 +50,30 @@ public final class BackupCalls {
     }
 
     public static ControllerResult<BackupStatusResponse> status(MetadataImage image, BackupStatusRequest request) {
-        return ControllerResult.answer(describe(image.backups()));
+        BackupStatusResponse.Builder status = describe(image.backups()).toBuilder();
+        if (status.getRestore().getPhase() == RestoreRecord.Phase.LOADING) {
+            for (int id : RestoreCalls.awaitedBrokers(image)) {
+                BrokerRegistration broker = image.cluster().broker(id);
+                if (broker == null || !broker.isActive()) {
+                    status.addAbsentBrokers(id);
+                }
+            }
+        }
+        return ControllerResult.answer(status.build());
     }
 
     /// Requests share a ticket until a run has started for it, so every cut is later than its requests.
     public static ControllerResult<BackupStatusResponse> create(MetadataImage image, CreateBackupRequest request) {
         RestoreCalls.refuseWhileRestoring(image);
         BackupRecord before = image.backups().backup();
-        BackupRecord after =
-                before.toBuilder().setRequested(before.getStarted() + 1).build();
+        // A run may have read the last ticket and not reported yet, so a full backup never shares one.
+        long ticket = request.getFull()
+                ? before.getRequested() + 1
+                : Math.max(before.getRequested(), before.getStarted() + 1);
+        BackupRecord after = before.toBuilder()
+                .setRequested(ticket)
+                .setFull(request.getFull() ? ticket : before.getFull())
+                .build();
         return ControllerResult.atomic(
                 List.of(BackupState.recordOf(after)),
                 describe(new BackupState(after, image.backups().restore())));

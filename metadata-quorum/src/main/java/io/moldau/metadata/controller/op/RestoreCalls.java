@@ -54,6 +54,9 @@ public final class RestoreCalls {
 
     private static final long RANDOM_PRODUCER_ID_GAP = 1L << 42;
 
+    private static final int MAX_EXCLUDED_TOPICS = 200;
+    private static final String TRANSACTIONS_TOPIC = "__transaction_state";
+
     private final ConfigValidator validator;
     private final RandomGenerator random;
 
@@ -82,8 +85,9 @@ public final class RestoreCalls {
         if (used != null) {
             throw new ApiException(
                     Errors.INVALID_REQUEST,
-                    "The cluster is not empty: " + used + ". Restore into a new cluster, and keep clients away from it"
-                            + " until the restore has started.");
+                    "The cluster is not empty: " + used
+                            + ". Restore into nodes with new, empty data directories, and keep"
+                            + " clients away until the restore has started: they create topics and take producer ids.");
         }
         RestoreRecord.Wanted wanted = request.getWanted();
         int brokers = RestoredMetadata.brokers(image).size();
@@ -97,6 +101,7 @@ public final class RestoreCalls {
             throw new ApiException(
                     Errors.INVALID_REQUEST, "That is not a source id. 'moldau backup list' shows the sources.");
         }
+        checkExcluded(wanted.getExcludedTopicsList());
         return result(
                 image,
                 List.of(),
@@ -105,6 +110,20 @@ public final class RestoreCalls {
                         .setAttempt(before.getAttempt() + 1)
                         .setWanted(wanted)
                         .build());
+    }
+
+    private static void checkExcluded(List<String> topics) {
+        if (topics.size() > MAX_EXCLUDED_TOPICS
+                || topics.stream().anyMatch(name -> TopicNames.problem(name).isPresent())) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST, "Exclude at most " + MAX_EXCLUDED_TOPICS + " topics, by their names.");
+        }
+        if (topics.contains(TRANSACTIONS_TOPIC)) {
+            throw new ApiException(
+                    Errors.INVALID_REQUEST,
+                    "Without " + TRANSACTIONS_TOPIC + " the cut's open transactions would never end. Restore another"
+                            + " cut instead.");
+        }
     }
 
     /// Restored topics keep their ids, which must not be known as deleted, and producers keep theirs.

@@ -108,6 +108,9 @@ final class RestoredMetadata {
         List<ReplicaPlacer.UsableBroker> brokers = brokers(image);
         int wanted = state.getWanted().getReplicas();
         int replicas = wanted > 0 ? wanted : Math.clamp(brokers.size(), 1, topic.getReplicas());
+        if (wanted == 0 && replicas < topic.getReplicas()) {
+            state.setReducedTopics(state.getReducedTopics() + 1);
+        }
         int leaderEpoch = Math.addExact(topic.getLeaderEpoch(), LEADER_EPOCH_GAP + random.nextInt(LEADER_EPOCH_GAP));
         List<List<Integer>> placed = new StripedReplicaPlacer().place(topic.getPartitions(), replicas, brokers, random);
         for (int partition = 0; partition < placed.size(); partition++) {

@@ -15,6 +15,7 @@ import io.moldau.ops.report.Words;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -118,13 +119,21 @@ final class BackupCommand {
                                 .sum() + " of "
                         + restore.getLoadsList().stream()
                                 .mapToLong(RestoreRecord.Load::getTotalOffsets)
-                                .sum() + " offsets.";
+                                .sum() + " offsets."
+                        + (status.getAbsentBrokersCount() == 0
+                                ? ""
+                                : " The restore waits until these brokers run again: " + status.getAbsentBrokersList()
+                                        + ".");
             case OPEN ->
                 "Restored " + cut
                         + "; the cluster is open.\nRetention, compaction and the expiry of offsets are paused until 'moldau backup restore --finish'.";
             case FINISHED -> "The restore of " + cut + " is finished.";
         };
         return state
+                + (restore.getReducedTopics() == 0
+                        ? ""
+                        : "\nToo few brokers were running to give " + Words.count(restore.getReducedTopics(), "topic")
+                                + " the replicas of the backup. See 'moldau topics alter --replication-factor'.")
                 + (restore.getSkippedSettingsCount() == 0
                         ? ""
                         : "\nSettings that this cluster does not accept: "
@@ -155,6 +164,8 @@ final class BackupCommand {
         value.put("restorePhase", restore.getPhase().name().toLowerCase(Locale.ROOT));
         value.put("restoredCutMs", restore.getCut().isEmpty() ? -1 : restore.getCutMs());
         value.put("restoreProblem", restoreProblem(restore));
+        value.put("absentBrokers", List.copyOf(status.getAbsentBrokersList()));
+        value.put("topicsWithFewerReplicas", restore.getReducedTopics());
         value.put("skippedSettings", List.copyOf(restore.getSkippedSettingsList()));
         return value;
     }
@@ -163,22 +174,29 @@ final class BackupCommand {
             name = "create",
             description =
                     "Takes a cut and copies what the store lacks of it. The backup goes on if the command is interrupted. Needs ALTER on the cluster.",
-            footer = {"", "Examples:", "  moldau backup create", "  moldau backup create --json"})
+            footer = {"", "Examples:", "  moldau backup create", "  moldau backup create --full --json"})
     static final class Create extends ClusterCommand {
+        @Option(
+                names = "--full",
+                description = "Copies all records again, so that later cuts need no object of earlier ones.")
+        private boolean full;
+
         Create(ToolContext context) {
             super(context);
         }
 
         @Override
         int run(Cluster cluster) {
-            BackupStatusResponse first = cluster.operate(BackupCalls.CREATE, CreateBackupRequest.getDefaultInstance());
+            BackupStatusResponse first = cluster.operate(
+                    BackupCalls.CREATE,
+                    CreateBackupRequest.newBuilder().setFull(full).build());
             long ticket = first.getBackup().getRequested();
             BackupStatusResponse status = follow(
                     context(), cluster, first, it -> it.getBackup().getFinished() < ticket, BackupCommand::backupText);
             if (!status.getBackup().getProblem().isEmpty()) {
                 throw new ToolException(
                         "The backup failed: " + status.getBackup().getProblem(),
-                        "Remove the cause and run the command again; it continues from what was copied.");
+                        "Remove the cause and run 'moldau backup create'; it continues from what was copied.");
             }
             print(json(status), backupText(status));
             return DONE;
@@ -236,6 +254,12 @@ final class BackupCommand {
         private int replicas;
 
         @Option(
+                names = "--exclude",
+                paramLabel = "TOPIC",
+                description = "Leaves a topic out, such as one with a corrupt object. May be repeated.")
+        private List<String> excluded = new ArrayList<>();
+
+        @Option(
                 names = "--finish",
                 description = "Resumes retention, compaction and the expiry of offsets after a restore.")
         private boolean finish;
@@ -246,9 +270,9 @@ final class BackupCommand {
 
         @Override
         void check() {
-            if (finish && (at != null || !source.isEmpty() || replicas != 0)) {
+            if (finish && (at != null || !source.isEmpty() || replicas != 0 || !excluded.isEmpty())) {
                 throw new ToolException(
-                        "--finish excludes --at, --source and --replicas.",
+                        "--finish excludes --at, --source, --replicas and --exclude.",
                         "Restore first, check the cluster, then finish.");
             }
             timeMs(at);
@@ -267,6 +291,7 @@ final class BackupCommand {
             var wanted = RestoreRecord.Wanted.newBuilder()
                     .setCluster(source)
                     .setAtMs(timeMs(at))
+                    .addAllExcludedTopics(excluded)
                     .setReplicas(replicas);
             BackupStatusResponse status = follow(
                     context(),
@@ -283,7 +308,7 @@ final class BackupCommand {
                         "The restore cannot go on: " + problem,
                         status.getRestore().getPhase() == Phase.NONE
                                 ? "Nothing was changed. 'moldau backup list' shows the cuts."
-                                : "The brokers keep trying; see 'moldau backup status'. For another cut, start with a new cluster.");
+                                : "The brokers keep trying; see 'moldau backup status'. For another cut, or to --exclude a topic, start again with empty data directories.");
             }
             return status;
         }

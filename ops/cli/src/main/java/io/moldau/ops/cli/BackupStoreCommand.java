@@ -192,7 +192,8 @@ abstract class BackupStoreCommand implements Callable<Integer> {
                     : List.of(newest);
             notedNanos = context.time().nanoseconds();
             var verification = new BackupVerification(store, this::progress);
-            for (CutName cut : cuts) {
+            // Oldest first, since older cuts reach further down the pages that they share.
+            for (CutName cut : cuts.reversed()) {
                 verification.verify(cut);
             }
             List<String> problems = verification.problems();
@@ -210,7 +211,7 @@ abstract class BackupStoreCommand implements Callable<Integer> {
             if (!problems.isEmpty()) {
                 throw new ToolException(
                         "The backup has " + Words.count(problems.size(), "corrupt or missing object") + ".",
-                        "Replace them from a copy of the store, or take a full backup to a new moldau.backup.url.");
+                        "Replace them from a copy of the store, or run 'moldau backup create --full'. If the cluster is gone, restore an older cut, or leave the topics out with --exclude.");
             }
         }
 

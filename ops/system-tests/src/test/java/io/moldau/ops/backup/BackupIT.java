@@ -10,6 +10,7 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -207,6 +209,13 @@ class BackupIT {
                     Duration.ofSeconds(60),
                     () -> backup(servers, "status").contains("is open"));
             assertThat(check(servers)).isEqualTo(COMMITTED.get());
+            assertThat(backup(servers, "status")).contains("Too few brokers were running to give 4 topics");
+            for (TopicPartition partition : PARTITIONS) {
+                assertThat(segments("one", partition))
+                        .as("the batches, with their checksums, producers and epochs")
+                        .singleElement()
+                        .isIn(segments("original", partition));
+            }
         }
     }
 
@@ -232,6 +241,18 @@ class BackupIT {
                 .contains("kept 1 cut");
         assertThat(Ran.command("backup", "verify", "--url", url, "--all").succeeded())
                 .contains("Verified 1 cut");
+    }
+
+    /// The content of each replica's segment, in hexadecimal.
+    private static List<String> segments(String cluster, TopicPartition partition) throws IOException {
+        var contents = new ArrayList<String>();
+        try (Stream<Path> files = Files.walk(folder.resolve(cluster))) {
+            for (Path file : files.filter(it -> it.endsWith(partition + "/00000000000000000000.log"))
+                    .toList()) {
+                contents.add(HexFormat.of().formatHex(Files.readAllBytes(file)));
+            }
+        }
+        return contents;
     }
 
     /// @return how many transactions the cluster has

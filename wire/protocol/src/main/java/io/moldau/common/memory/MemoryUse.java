@@ -24,6 +24,9 @@ public enum MemoryUse {
     TIME_LOOKUPS(Area.HEAP, 1),
     /// Manifests, indexes and chunks that were downloaded from tiered storage.
     TIER_CACHE(Area.HEAP, 6),
+
+    /// Records that a backup has fetched and not yet uploaded, or that a restore has downloaded and not yet appended.
+    BACKUP(Area.HEAP, 3),
     /// Frames of clients, from their first byte until they are handled.
     REQUESTS(Area.DIRECT, 25),
     /// Frames of other nodes, which must get through while clients wait.

@@ -1,0 +1,151 @@
+package io.moldau.broker.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.log.piece.Pieces;
+import io.moldau.log.store.ObjectStore;
+import io.moldau.log.store.SimulatedStore;
+import io.moldau.log.store.StoreException;
+import io.moldau.metadata.message.SavedChain;
+import io.moldau.metadata.message.SavedCut;
+import io.moldau.metadata.message.SavedPage;
+import io.moldau.metadata.message.SavedRange;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class BackupPruningTest {
+    private static final String SOURCE = "source";
+    private static final String ENDED = "00000000000000aa";
+    private static final String RUNNING = "00000000000000bb";
+    private static final String PREFIX = BackupStore.prefix(SOURCE, SavedChain.getDefaultInstance());
+
+    private final SimulatedStore objects = new SimulatedStore("file:/backups", new Random(1), () -> 0, _ -> {});
+    private final BackupStore store = new BackupStore(objects);
+
+    @Test
+    void olderCutsStayIfTheNewestIsCorrupt() throws Exception {
+        cut(1, 0, page(0));
+        CutName newest = cut(2, 1, page(1));
+        objects.put(BackupStore.CUTS + newest.path(), new byte[20]);
+        refusesAndDeletesNothing("checksum is wrong");
+    }
+
+    @Test
+    void olderCutsStayIfTheNewestLacksAPiece() throws Exception {
+        cut(1, 0, page(0));
+        cut(2, 1, page(1));
+        objects.delete(List.of(Pieces.recordsKey(PREFIX + "1-" + ENDED)));
+        refusesAndDeletesNothing("create --full");
+    }
+
+    @Test
+    void recordsStayIfNoCutIsListed() throws Exception {
+        store.delete(BackupStore.CUTS, cut(1, 0, page(0)));
+        refusesAndDeletesNothing("has no backup");
+    }
+
+    private void refusesAndDeletesNothing(String message) {
+        List<String> before = objects.keys();
+        assertThatThrownBy(() -> new BackupPruning(store, SOURCE).prune(9, 9)).hasMessageContaining(message);
+        assertThat(objects.keys()).isEqualTo(before);
+    }
+
+    @Test
+    void unfinishedUploadsAreDiscardedUnlessTheirRunGoesOn() throws Exception {
+        cut(1, 0, page(0));
+        store.write(BackupStore.RUNNING, new CutName(SOURCE, 2, RUNNING), SavedCut.getDefaultInstance());
+        objects.setFailureRate(1);
+        for (String run : List.of(ENDED, RUNNING)) {
+            while (!objects.unfinishedUploads().contains(PREFIX + run)) {
+                assertThatThrownBy(() -> objects.put(PREFIX + run, new byte[1])).isInstanceOf(StoreException.class);
+            }
+        }
+        objects.setFailureRate(0);
+        new BackupPruning(store, SOURCE).prune(9, 9);
+        assertThat(objects.unfinishedUploads()).containsExactly(PREFIX + RUNNING);
+    }
+
+    @Test
+    void aBackupMayEndBetweenTheListingOfItsCheckpointAndTheRead() throws Exception {
+        cut(1, 0, page(0));
+        var checkpoint = new CutName(SOURCE, 2, ENDED);
+        store.write(BackupStore.RUNNING, checkpoint, SavedCut.getDefaultInstance());
+        SavedPage uploaded = page(1);
+        BackupStore racing = watched(key -> {
+            if (key.startsWith(BackupStore.RUNNING)) {
+                cut(3, 1, uploaded);
+                store.delete(BackupStore.RUNNING, checkpoint);
+            }
+        });
+        assertThat(new BackupPruning(racing, SOURCE).prune(9, 9).objects()).isZero();
+    }
+
+    @Test
+    void pagesThatCutsShareAreNotReadForEachCut() throws Exception {
+        int cuts = 30;
+        SavedPage page = page(0);
+        for (int offset = 1; offset <= cuts; offset++) {
+            String name = offset + BackupStore.PAGE_SUFFIX;
+            store.writePage(PREFIX + name, page);
+            page = page(offset).toBuilder()
+                    .setOlder(SavedRange.newBuilder().setName(name).setEndOffset(offset))
+                    .build();
+            // A later cut may reach further down than an earlier one, after an unclean election.
+            cut(offset, offset == 20 ? 0 : 1, page);
+        }
+        var reads = new ArrayList<String>();
+        assertThat(new BackupPruning(watched(reads::add), SOURCE).prune(0, 0).objects())
+                .isZero();
+        assertThat(reads)
+                .filteredOn(key -> key.endsWith(BackupStore.PAGE_SUFFIX))
+                .hasSizeLessThan(3 * cuts);
+    }
+
+    private interface Watcher {
+        void beforeRead(String key) throws StoreException;
+    }
+
+    private BackupStore watched(Watcher watcher) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("get")) {
+                watcher.beforeRead((String) arguments[0]);
+            }
+            try {
+                return method.invoke(objects, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        };
+        return new BackupStore((ObjectStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, handler));
+    }
+
+    /// A page with one new piece, of that offset.
+    private SavedPage page(long offset) throws StoreException {
+        String name = offset + "-" + ENDED;
+        for (String key : Pieces.keys(PREFIX + name)) {
+            objects.put(key, new byte[1]);
+        }
+        return SavedPage.newBuilder()
+                .addPieces(SavedRange.newBuilder()
+                        .setName(name)
+                        .setBaseOffset(offset)
+                        .setEndOffset(offset + 1)
+                        .setBytes(1))
+                .build();
+    }
+
+    private CutName cut(long timeMs, long startOffset, SavedPage newest) throws StoreException {
+        var name = new CutName(SOURCE, timeMs, ENDED);
+        var chain = SavedChain.newBuilder().setStartOffset(startOffset).setNewest(newest);
+        store.write(
+                BackupStore.CUTS, name, SavedCut.newBuilder().addChains(chain).build());
+        return name;
+    }
+}

@@ -1,0 +1,195 @@
+package io.moldau.ops.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.NodeServices;
+import io.moldau.broker.backup.CutName;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
+import io.moldau.ops.AdministeredNode;
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A store that is unmounted or corrupt, and a clock that was wrong. Each test begins with one node and one cut.
+class MishapsBackupIT {
+    private static final int LARGE = 900_000;
+
+    @TempDir
+    private Path folder;
+
+    private final String servers = "127.0.0.1:" + NodeProcess.freePort();
+    private AdministeredNode node;
+
+    @BeforeEach
+    void backUp() throws Exception {
+        node = start("original");
+        for (String topic : List.of("large", "small")) {
+            Ran.command("topics", "create", topic, "-b", servers).succeeded();
+        }
+        produce("large", LARGE);
+        produce("small", 10);
+        cluster("create").succeeded();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        node.close();
+    }
+
+    @Test
+    void anUnmountedStoreIsRefusedAndAFullBackupNeedsNoEarlierObject() throws Exception {
+        Path away = Files.move(store(), folder.resolve("away"));
+        assertThat(cluster("create").output()).contains("does not find the cut", "mounted", "--full");
+        assertThat(store()).doesNotExist();
+        Files.move(away, store());
+
+        corruptLargestPiece();
+        assertThat(cluster("create").succeeded()).contains("added 0 B");
+        assertThat(offline("verify").output()).contains("large-0", "create --full");
+        cluster("create", "--full").succeeded();
+        assertThat(cluster("create").succeeded()).contains("added 0 B");
+        offline("prune", "--keep-days", "0").succeeded();
+        offline("verify", "--all").succeeded();
+
+        Files.move(store(), away);
+        cluster("create", "--full").succeeded();
+        offline("verify").succeeded();
+    }
+
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void aCorruptTopicCanBeLeftOut() throws Exception {
+        corruptLargestPiece();
+        replaceNode();
+        assertThat(cluster("restore", "--exclude", "lrage").output()).contains("[lrage]", "Nothing was changed");
+        assertThat(cluster("restore", "--exclude", "__transaction_state").output())
+                .contains("never end");
+        cluster("restore", "--exclude", "large").succeeded();
+        assertThat(Ran.command("topics", "list", "-b", servers).succeeded()).doesNotContain("large");
+        assertThat(segment("restored", "small")).hasSameBinaryContentAs(segment("original", "small"));
+    }
+
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void aCutFromAClockThatWasAheadNeitherHidesLaterCutsNorStopsTheSchedule() throws Exception {
+        Path cuts = store().resolve("cuts");
+        Path file = largest(cuts);
+        CutName cut = Objects.requireNonNull(CutName.parse(cuts.relativize(file).toString()));
+        long aheadMs = cut.timeMs() + Duration.ofDays(365).toMillis();
+        Files.move(file, cuts.resolve(new CutName(cut.source(), aheadMs, cut.run()).path()));
+        cluster("create").succeeded();
+        produce("small", 20);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            var interval =
+                    new AlterConfigOp(new ConfigEntry("moldau.backup.interval.ms", "100"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(interval)))
+                    .all()
+                    .get();
+        }
+        Await.until(
+                "the schedule takes a cut",
+                Duration.ofSeconds(30),
+                () -> !offline("list").succeeded().contains("2 of 2"));
+        replaceNode();
+        cluster("restore").succeeded();
+        for (String topic : List.of("large", "small")) {
+            assertThat(segment("restored", topic)).hasSameBinaryContentAs(segment("original", topic));
+        }
+    }
+
+    private Path store() {
+        return folder.resolve("backups");
+    }
+
+    private Path segment(String name, String topic) {
+        return folder.resolve(name).resolve(topic + "-0/00000000000000000000.log");
+    }
+
+    private void corruptLargestPiece() throws IOException {
+        Path piece = largest(store());
+        byte[] bytes = Files.readAllBytes(piece);
+        bytes[LARGE / 2] ^= 1;
+        Files.write(piece, bytes);
+    }
+
+    private static Path largest(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile)
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow();
+        }
+    }
+
+    private void produce(String topic, int bytes) throws Exception {
+        byte[] value = new byte[bytes];
+        new Random(bytes).nextBytes(value);
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", servers, "enable.idempotence", false),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>(topic, value)).get();
+        }
+    }
+
+    private Ran cluster(String... words) throws Exception {
+        return backup(words, "-b", servers);
+    }
+
+    private Ran offline(String... words) throws Exception {
+        return backup(words, "--url", "file:" + store());
+    }
+
+    private static Ran backup(String[] words, String option, String value) throws Exception {
+        var command = new ArrayList<>(List.of("backup"));
+        command.addAll(List.of(words));
+        command.addAll(List.of(option, value));
+        return Ran.command(command.toArray(String[]::new));
+    }
+
+    private void replaceNode() throws Exception {
+        node.close();
+        node = start("restored");
+    }
+
+    private AdministeredNode start(String name) throws Exception {
+        var settings = Map.of(
+                "listeners",
+                "PLAINTEXT://" + servers,
+                "admin.listener",
+                "http://127.0.0.1:0",
+                "log.dirs",
+                folder.resolve(name).toString(),
+                "moldau.backup.url",
+                "file:" + store());
+        var started = AdministeredNode.start(
+                NodeConfig.fromProperties(settings),
+                NodeServices.real().withFaults(new FaultHandler.Recording()),
+                "test");
+        started.node().awaitReady(Duration.ofSeconds(60));
+        return started;
+    }
+}
