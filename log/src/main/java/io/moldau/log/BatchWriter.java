@@ -25,7 +25,7 @@ final class BatchWriter {
     private final LogProducers producers;
     private final LogSaver saver;
     private final LogEnvironment environment;
-    private final RecordBatch cursor = new RecordBatch();
+    private RecordBatch cursor = new RecordBatch();
 
     BatchWriter(
             LogHome home,
@@ -60,6 +60,11 @@ final class BatchWriter {
         } finally {
             buffer.limit(savedLimit).position(savedPosition);
         }
+    }
+
+    /// Drops the reference to the buffer of the last write.
+    void forgetBuffer() {
+        cursor = new RecordBatch();
     }
 
     /// An abort marker is followed by a write to the transaction index, which must not find that it has no descriptor.

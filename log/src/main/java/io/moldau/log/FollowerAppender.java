@@ -19,7 +19,7 @@ final class FollowerAppender {
     private final BatchWriter writer;
     private final LogTruncation truncation;
     private final LogEnvironment environment;
-    private final RecordBatches batches = new RecordBatches();
+    private RecordBatches batches = new RecordBatches();
 
     FollowerAppender(
             LogHome home,
@@ -47,6 +47,11 @@ final class FollowerAppender {
         } catch (IOException e) {
             throw home.unlessFull(e);
         } finally {
+            // The views would keep an array for each partition. Fetched records are in pooled direct memory.
+            if (!records.isDirect()) {
+                batches = new RecordBatches();
+                writer.forgetBuffer();
+            }
             content.unlock();
         }
     }

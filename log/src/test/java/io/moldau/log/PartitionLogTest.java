@@ -8,6 +8,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.OffsetAndEpoch;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.storage.NioLogStorage;
+import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
@@ -16,9 +17,11 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.TimestampType;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -522,6 +525,26 @@ class PartitionLogTest {
                 new io.moldau.common.Uuid(8, 8), new io.moldau.common.TopicPartition("later", 0)));
         other.appendAsFollower(bytes, LogFixture.EPOCH);
         assertThat(other.view().logEndOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aFollowerDoesNotKeepTheArrayThatItAppendedFrom() {
+        fixture.append(fixture.batch(2));
+        var other = fixture.log(new io.moldau.common.TopicIdPartition(
+                new io.moldau.common.Uuid(8, 8), new io.moldau.common.TopicPartition("restored", 0)));
+        WeakReference<byte[]> array = appendCopy(other, LogFixture.bytes(fixture.log(), 0, 2));
+        Await.until("the array is collected", Duration.ofSeconds(10), () -> {
+            System.gc();
+            return array.refersTo(null);
+        });
+        assertThat(other.view().logEndOffset()).isEqualTo(2);
+    }
+
+    private static WeakReference<byte[]> appendCopy(PartitionLog log, ByteBuffer batches) {
+        byte[] copy = new byte[batches.remaining()];
+        batches.get(copy);
+        log.appendAsFollower(ByteBuffer.wrap(copy));
+        return new WeakReference<>(copy);
     }
 
     @Test
