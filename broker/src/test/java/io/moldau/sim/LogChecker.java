@@ -71,7 +71,13 @@ final class LogChecker {
     }
 
     Seen watch(SimulatedNode node, TopicIdPartition id) {
-        return seen(node.id(), id);
+        Seen seen = seen(node.id(), id);
+        if (cluster.undeletes() != null) {
+            // A log that comes back from the trash is read from the disk, as after a restart.
+            seen.view = null;
+            seen.epochs = null;
+        }
+        return seen;
     }
 
     void look(SimulatedNode node, TopicIdPartition id, Partition partition, Seen seen) {

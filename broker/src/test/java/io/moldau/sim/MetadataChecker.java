@@ -99,6 +99,10 @@ final class MetadataChecker {
         if (tiering != null && delta.tiersChanged()) {
             tiering.committed(delta.base(), now);
         }
+        Undeletes undeletes = cluster.undeletes();
+        if (undeletes != null) {
+            undeletes.committed(delta.base(), now);
+        }
         TopicsDelta topics = delta.topicsDelta();
         topics.changedPartitions().forEach((topicId, partitions) -> {
             TopicImage topic = now.topics().topic(topicId);

@@ -201,7 +201,7 @@ final class Nemesis {
     /// Often so full that writes fail before the broker has noticed.
     private void fillDisk(SimulatedNode node) {
         SimulatedNode.Process process = node.process();
-        if (process != null && process.broker() != null) {
+        if (process != null && process.broker() != null && !Undeletes.keepsDisksFree(cluster.seed())) {
             int freeBytes = random.nextInt(SimulatedSettings.FULL_BYTES);
             cluster.log().note(node, "disk fills", "", freeBytes);
             process.fillDisk(freeBytes);

@@ -1,15 +1,23 @@
 package io.moldau.sim;
 
+import com.google.protobuf.MessageLite;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.ControllerContext;
+import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.OperatorCalls;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.ChangeBroker;
+import io.moldau.metadata.controller.op.TrashCalls;
+import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.ChangeBrokerRequest;
 import io.moldau.metadata.message.OperateRequest;
+import io.moldau.metadata.message.PurgeTopicsRequest;
+import io.moldau.metadata.message.UndeleteTopicRequest;
+import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -45,6 +53,14 @@ final class SimulatedAdmin extends SimulatedClient {
         record Create(String topic, int partitions) implements Task {}
 
         record Delete(String topic) implements Task {}
+
+        record DeleteById(Uuid id) implements Task {}
+
+        record Undelete(Uuid id, String name) implements Task {}
+
+        record Purge(Uuid id) implements Task {}
+
+        record KeepDeleted() implements Task {}
 
         /// @param replicas null to call a move off
         record Reassign(TopicPartition partition, @Nullable List<Integer> replicas) implements Task {}
@@ -83,6 +99,26 @@ final class SimulatedAdmin extends SimulatedClient {
 
     void reassign(TopicPartition partition, @Nullable List<Integer> replicas) {
         tasks.add(new Task.Reassign(partition, replicas));
+        next();
+    }
+
+    void deleteById(Uuid id) {
+        tasks.add(new Task.DeleteById(id));
+        next();
+    }
+
+    void undelete(Uuid id, String name) {
+        tasks.add(new Task.Undelete(id, name));
+        next();
+    }
+
+    void purge(Uuid id) {
+        tasks.add(new Task.Purge(id));
+        next();
+    }
+
+    void keepDeletedTopics() {
+        tasks.add(new Task.KeepDeleted());
         next();
     }
 
@@ -150,6 +186,32 @@ final class SimulatedAdmin extends SimulatedClient {
                     done(task, error, Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION));
                 });
             }
+            case Task.DeleteById(Uuid id) -> {
+                var request = new DeleteTopicsRequestData().setTimeoutMs(2_000);
+                request.topics().add(new DeleteTopicState().setName(null).setTopicId(id));
+                var _ = forward((short) 6, request).whenComplete((response, failure) -> {
+                    Errors error = response instanceof DeleteTopicsResponseData deleted
+                            ? Errors.forCode(deleted.responses().getFirst().errorCode())
+                            : error(failure);
+                    done(task, error, Set.of(Errors.UNKNOWN_TOPIC_ID));
+                });
+            }
+            case Task.Undelete(Uuid id, String name) ->
+                operate(
+                        task,
+                        TrashCalls.UNDELETE,
+                        UndeleteTopicRequest.newBuilder()
+                                .setTopicId(MetadataRecords.id(id))
+                                .setName(name)
+                                .build());
+            case Task.Purge(Uuid id) ->
+                operate(
+                        task,
+                        TrashCalls.PURGE,
+                        PurgeTopicsRequest.newBuilder()
+                                .addTopicIds(MetadataRecords.id(id))
+                                .build());
+            case Task.KeepDeleted() -> set(task, ConfigResource.brokerDefault(), TrashPolicy.KEY, "86400000");
             case Task.Reassign reassign ->
                 forward((short) 1, reassignRequest(reassign)).whenComplete((response, failure) -> {
                     Errors error = response instanceof AlterPartitionReassignmentsResponseData altered
@@ -168,23 +230,8 @@ final class SimulatedAdmin extends SimulatedClient {
                                     // A broker that is asked for is not registered, or what was there before is lost.
                                     Errors.INVALID_REPLICA_ASSIGNMENT));
                 });
-            case Task.FromTheBeginning(String group) -> {
-                var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                        .setResourceType(ConfigResource.Type.GROUP.code())
-                        .setResourceName(group);
-                resource.configs()
-                        .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
-                                .setName("share.auto.offset.reset")
-                                .setValue("earliest"));
-                var request = new IncrementalAlterConfigsRequestData();
-                request.resources().add(resource);
-                var _ = forward((short) 1, request).whenComplete((response, failure) -> {
-                    Errors error = response instanceof IncrementalAlterConfigsResponseData altered
-                            ? Errors.forCode(altered.responses().getFirst().errorCode())
-                            : error(failure);
-                    done(task, error, Set.of());
-                });
-            }
+            case Task.FromTheBeginning(String group) ->
+                set(task, new ConfigResource(ConfigResource.Type.GROUP, group), "share.auto.offset.reset", "earliest");
             case Task.Change(int broker, ChangeBrokerRequest.Action action) -> {
                 var change =
                         ChangeBrokerRequest.newBuilder().setBrokerId(broker).setAction(action);
@@ -227,6 +274,38 @@ final class SimulatedAdmin extends SimulatedClient {
                 });
             }
         }
+    }
+
+    private void set(Task task, ConfigResource of, String key, String value) {
+        var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(of.type().code())
+                .setResourceName(of.name());
+        resource.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(value));
+        var request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        var _ = forward((short) 1, request).whenComplete((response, failure) -> {
+            Errors error = response instanceof IncrementalAlterConfigsResponseData altered
+                    ? Errors.forCode(altered.responses().getFirst().errorCode())
+                    : error(failure);
+            done(task, error, Set.of());
+        });
+    }
+
+    private <Q extends MessageLite> void operate(Task task, NodeCall<Q, ?> call, Q body) {
+        var request = OperateRequest.newBuilder()
+                .setCall(call.key())
+                .setBody(body.toByteString())
+                .build();
+        var _ = ask(
+                        controller,
+                        call.name(),
+                        process -> Objects.requireNonNull(process.localController())
+                                .call(OperatorCalls.OPERATE, request))
+                .whenComplete((response, failure) ->
+                        done(task, response == null ? error(failure) : Errors.NONE, Set.of(Errors.UNKNOWN_TOPIC_ID)));
     }
 
     private CreateTopicsRequestData createRequest(Task.Create create) {

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.transaction.TransactionsTopic;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.store.SimulatedStore;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.MetadataImage;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,21 @@ final class SimulatedCluster {
     @Nullable
     Tiering tiering() {
         return tiering;
+    }
+
+    /// Null unless the seed's topics are deleted and undeleted.
+    @Nullable
+    Undeletes undeletes() {
+        return undeletes;
+    }
+
+    /// As [Undeletes#mayHide], for any seed.
+    BooleanSupplier mayHide(int node, Uuid topicId) {
+        return undeletes == null ? () -> false : undeletes.mayHide(node, topicId);
+    }
+
+    boolean hasClients() {
+        return !producers.isEmpty();
     }
 
     SimulatedQuorum.Group quorum() {
@@ -288,12 +305,21 @@ final class SimulatedCluster {
         if (Backups.isIn(seed)) {
             new Backups(this).start();
         }
+        if (Undeletes.isIn(seed)) {
+            undeletes = new Undeletes(this);
+            undeletes.start();
+        }
         nemesis.start(scenario.faultSeconds());
-        advance(scenario.faultSeconds(), () -> false);
+        if (advance(scenario.faultSeconds(), () -> undeletes != null && undeletes.hasReclaimed())) {
+            return;
+        }
         nemesis.stop();
         if (tiering != null) {
             tiering.calmDown();
             readAgain();
+        }
+        if (undeletes != null) {
+            undeletes.calmDown();
         }
         log.note(null, "trouble ends", "");
         producers.forEach(SimulatedProducer::stopMakingRecords);
@@ -301,11 +327,13 @@ final class SimulatedCluster {
         for (int i = 0; i < transactors.size(); i++) {
             transactors.get(i).calmDown(i % 2 > 0);
         }
-        if (!advance(RECOVERY_SECONDS, this::isWell)) {
+        if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))) {
             throw failed(new SimulationFailure(
                     "not well " + RECOVERY_SECONDS + " s after the trouble ended: " + complaint(), null));
         }
-        checks.finalLook(checks.metadata().image());
+        if (undeletes == null || !undeletes.hasReclaimed()) {
+            checks.finalLook(checks.metadata().image());
+        }
         check();
     }
 
@@ -518,6 +546,7 @@ final class SimulatedCluster {
     // ---- whether all is well
 
     private @Nullable Tiering tiering;
+    private @Nullable Undeletes undeletes;
     private long committedBefore = -1;
     private int membersCommittedBefore = -1;
 
@@ -555,6 +584,9 @@ final class SimulatedCluster {
         MetadataImage image = checks.metadata().image();
         if (tiering != null && tiering.orphan() != null) {
             return tiering.orphan();
+        }
+        if (undeletes != null && undeletes.complaint(image) != null) {
+            return undeletes.complaint(image);
         }
         if (lostQuorum != null && (image.history().recovery().isNone() || image.isRecoveryUnfinished())) {
             return "the recovery of the quorum is not finished";

@@ -79,6 +79,7 @@ final class SimulatedCommitter extends SimulatedClient {
     private void look(int coordinator) {
         long atLeast = acknowledged;
         long below = next;
+        var hidden = cluster().mayHide(coordinator, partition.topicId());
         var request = OffsetRequests.fetch(group, partition);
         send(coordinator, ApiKey.OFFSET_FETCH, 8, request, OffsetFetchResponseData.class)
                 .whenComplete((response, failure) -> {
@@ -93,6 +94,7 @@ final class SimulatedCommitter extends SimulatedClient {
                         cluster().log().note(this, "committed", "", found, coordinator);
                         lookUps++;
                         if (cluster().checks().leads(coordinator, OffsetsTopic.NAME, group)
+                                && !(found == -1 && hidden.getAsBoolean())
                                 && (found < atLeast || found >= below)) {
                             cluster()
                                     .fail(

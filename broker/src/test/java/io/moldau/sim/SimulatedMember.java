@@ -333,6 +333,7 @@ final class SimulatedMember extends SimulatedClient {
     private void look(int coordinator, int partition) {
         int within = generation;
         GroupChecker.Look look = checker.looks(group, partition, generation);
+        var hidden = cluster().mayHide(coordinator, partitions.get(partition).topicId());
         var request = OffsetRequests.fetch(group, partitions.get(partition));
         send(coordinator, ApiKey.OFFSET_FETCH, 8, request, OffsetFetchResponseData.class)
                 .whenComplete((response, failure) -> {
@@ -345,6 +346,10 @@ final class SimulatedMember extends SimulatedClient {
                     if (error == Errors.NONE) {
                         long found = OffsetRequests.offsetOf(answer);
                         note("found", error, partition, found, within, coordinator);
+                        if (found == -1 && hidden.getAsBoolean()) {
+                            again(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                            return;
+                        }
                         if (cluster().checks().leads(coordinator, OffsetsTopic.NAME, group)) {
                             checker.found(look, found);
                         }

@@ -371,7 +371,8 @@ final class SimulatedTransactor extends SimulatedClient {
                     epoch,
                     leader);
             if (error == Errors.NONE) {
-                checker.done("a batch", it, fenced);
+                // An undeleted partition hears of the fence with the parked marker, which aborts this batch too.
+                checker.done("a batch", it, fenced && cluster().undeletes() == null);
                 checker.acknowledged(it, partition, produce.count());
                 step = null;
                 goOn();
@@ -452,6 +453,7 @@ final class SimulatedTransactor extends SimulatedClient {
         }
         TopicIdPartition partition = partitions.getFirst();
         int least = checker.leastOffset(id);
+        var hidden = cluster().mayHide(coordinator, partition.topicId());
         boolean fenced = checker.isFenced(id, producerId, epoch);
         var request = new OffsetFetchRequestData().setRequireStable(true);
         request.groups()
@@ -471,6 +473,9 @@ final class SimulatedTransactor extends SimulatedClient {
                     error = Errors.forCode(answer.errorCode());
                     found = answer.committedOffset();
                 }
+            }
+            if (error == Errors.NONE && found == -1 && hidden.getAsBoolean()) {
+                error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
             }
             note("found", error, found, coordinator);
             if (error == Errors.NONE) {

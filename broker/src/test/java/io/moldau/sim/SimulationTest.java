@@ -87,6 +87,12 @@ class SimulationTest {
     }
 
     @Test
+    void undeletedTopicsLoseNothing() throws Exception {
+        assertThat(assertHold(Undeletes.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
+                .contains("undeleted");
+    }
+
+    @Test
     void everySeedWithAnAmbushHolds() throws Exception {
         assertHold(Ambush.FIRST_SEED, Long.getLong("moldau.ambush.seeds", AMBUSH_SEEDS));
     }

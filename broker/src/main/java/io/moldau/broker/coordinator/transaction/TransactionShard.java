@@ -19,12 +19,12 @@ import io.moldau.common.Invariant;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.memory.Claim;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TrashImage;
 import io.moldau.wire.message.DescribeTransactionsResponseData;
 import io.moldau.wire.message.DescribeTransactionsResponseData.TopicData;
 import io.moldau.wire.message.ListTransactionsResponseData;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +115,9 @@ public final class TransactionShard implements CoordinatorShard {
     private final Map<String, Short> lastEpochs = new HashMap<>();
 
     /// The ids whose markers were handed to the sender in this term, until their completion is committed. The sweep
-    /// skips them: a second set of markers could arrive late and end the producer's next transaction.
-    private final Set<String> ending = new HashSet<>();
+    /// skips them: a second set of markers could arrive late and end the producer's next transaction. With each,
+    /// the trash as it was then.
+    private final Map<String, TrashImage> ending = new HashMap<>();
 
     private boolean sweepScheduled;
     private int coordinatorEpoch = -1;
@@ -505,7 +506,7 @@ public final class TransactionShard implements CoordinatorShard {
     }
 
     private void sendMarkers(String id, TransactionState prepared, CoordinatorResult.Builder out) {
-        ending.add(id);
+        ending.put(id, image.get().trash());
         out.answer(outlets.markers(), markers(id, prepared));
     }
 
@@ -532,7 +533,7 @@ public final class TransactionShard implements CoordinatorShard {
         transactions.forEach((id, state) -> {
             if (state.status().isPrepared()) {
                 scheduleSweep(out);
-                if (!transactions.isUncommitted(id) && !ending.contains(id)) {
+                if (!transactions.isUncommitted(id) && !ending.containsKey(id)) {
                     sendMarkers(id, state, out);
                 }
             }
@@ -570,9 +571,13 @@ public final class TransactionShard implements CoordinatorShard {
             return CoordinatorResult.NOTHING; // Known already, or of an earlier term.
         }
         var records = new CoordinatorResult.Builder();
-        var parked = new LinkedHashMap<>(ParkedEnds.of(state, image.get()));
+        var parked = new LinkedHashMap<>(ParkedEnds.of(state, ending.getOrDefault(id, TrashImage.EMPTY), image.get()));
         // Only a producer's first transaction after the deletion can have records in the deleted topic.
         parked.keySet().removeIf(parkedId -> transactions.get(parkedId) != null);
+        if (!parked.isEmpty()) {
+            // They may not fit into one batch. They come first, so none is lost if the rest is.
+            records.splittable();
+        }
         parked.forEach((parkedId, end) ->
                 records.write(TransactionRecords.state(parkedId, end, transactionVersion.getAsInt())));
         Consumer<CoordinatorResult.Builder> committed = out -> {
@@ -580,7 +585,7 @@ public final class TransactionShard implements CoordinatorShard {
             for (var parkedId : parked.keySet()) {
                 var end = transactions.committed(parkedId);
                 scheduleSweep(out);
-                if (end != null && !ending.contains(parkedId)) {
+                if (end != null && !ending.containsKey(parkedId)) {
                     sendMarkers(parkedId, end, out);
                 }
             }

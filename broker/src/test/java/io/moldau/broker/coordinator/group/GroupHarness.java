@@ -226,7 +226,7 @@ final class GroupHarness {
         run(shard.onTopicsChanged(Set.of(name), false, image.offset()));
     }
 
-    private void change(List<MetadataRecord> records) {
+    void change(List<MetadataRecord> records) {
         var delta = new MetadataDelta(image);
         delta.replayAll(records);
         image = delta.apply(new MetadataProvenance(image.offset() + 1, 1, 0));

@@ -73,7 +73,10 @@ final class Answers {
 
     /// @param total how many match
     /// @param leftOff how many of them are not told
-    record Topics(List<TopicSummary> topics, int total, int leftOff) {}
+    /// @param trash the deleted topics that match, newest first
+    record Topics(List<TopicSummary> topics, int total, int leftOff, List<DeletedTopic> trash) {}
+
+    record DeletedTopic(String name, String id, int partitions, long deletedMs) {}
 
     record TopicSummary(
             String name,

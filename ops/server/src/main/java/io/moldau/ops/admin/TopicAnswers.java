@@ -62,8 +62,15 @@ final class TopicAnswers {
                 .filter(topic -> topic.name().contains(part)
                         && rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                 .toList();
+        List<Answers.DeletedTopic> trash = image.trash().oldestFirst().reversed().stream()
+                .filter(it ->
+                        it.name().contains(part) && rights.may(AclOperation.DESCRIBE, ResourceType.TOPIC, it.name()))
+                .limit(limit)
+                .map(it -> new Answers.DeletedTopic(
+                        it.name(), it.id().toString(), it.topic().partitions().size(), it.deletedMs()))
+                .toList();
         if (matching.isEmpty()) {
-            return new Answers.Topics(List.of(), 0, 0);
+            return new Answers.Topics(List.of(), 0, 0, trash);
         }
         PartitionUsage.Measured measured = usage.ofAll();
         Map<String, List<Answers.Reader>> readers = groups.readers(rights);
@@ -78,7 +85,8 @@ final class TopicAnswers {
                         .limit(limit)
                         .toList(),
                 matching.size(),
-                Math.max(0, matching.size() - limit));
+                Math.max(0, matching.size() - limit),
+                trash);
     }
 
     private static Answers.TopicSummary summary(

@@ -1,13 +1,15 @@
 import { ask, path, query } from './api.js';
 import { announce, badge, facts, fill, h, link, sortable, table } from './dom.js';
 import { findingList } from './findings.js';
-import { count, ids, plural, sized, UNKNOWN } from './format.js';
+import { count, ids, instant, plural, sized, UNKNOWN } from './format.js';
 
 const TOPIC_COLUMNS = [
   { title: 'Topic', head: true, sort: 'name' }, { title: 'Partitions', number: true, sort: 'partitions' }, { title: 'Replicas', number: true },
   { title: 'Offline', number: true }, { title: 'Under-replicated', number: true }, { title: 'Size', number: true, sort: 'size' },
   { title: 'Records', number: true, sort: 'records' }, { title: 'Groups', number: true, sort: 'readers' }, { title: 'State' },
 ];
+
+const TRASH_COLUMNS = [{ title: 'Topic', head: true }, { title: 'Id' }, { title: 'Partitions', number: true }, { title: 'Deleted' }];
 
 const READER_COLUMNS = [
   { title: 'Group', head: true }, { title: 'Type' }, { title: 'State' }, { title: 'Members', number: true }, { title: 'Lag in this topic', number: true },
@@ -58,6 +60,12 @@ export function topicFacts(topic) {
     ['Read by', readers.length ? [...readers, more > 0 ? ` and ${count(more)} more` : ''] : 'no group', { id: 'read-by' }]]);
 }
 
+function trash(deleted) {
+  return h('section', { 'aria-labelledby': 'trash-heading' }, h('h2', { id: 'trash-heading' }, 'Trash'),
+    table('Deleted topics', TRASH_COLUMNS, deleted.map(topic => [topic.name, topic.id, count(topic.partitions), instant(topic.deletedMs)]), { id: 'trash' }),
+    h('p', { class: 'quiet' }, 'To bring one back, run ', h('code', {}, 'moldau topics undelete NAME'), '.'));
+}
+
 export function topics(root, page) {
   const order = { sort: 'name', reverse: false };
   let requests = 0;
@@ -80,11 +88,12 @@ export function topics(root, page) {
         count(topic.underReplicatedPartitions), total(topic, topic.sizeInBytes, sized(topic.sizeInBytes)), total(topic, topic.records, count(topic.records)),
         count(topic.readers), topicState(topic)]), { id: 'topics', empty: 'No topics were found.' }),
       h('p', { class: 'quiet' }, 'Size is that of one replica. Records is end offsets minus start offsets: an upper bound for compacted and transactional topics.'),
-      answer.leftOff ? h('p', { class: 'quiet' }, `${plural(answer.leftOff, 'more topic')} of ${count(answer.total)}: narrow the filter.`) : null);
+      answer.leftOff ? h('p', { class: 'quiet' }, `${plural(answer.leftOff, 'more topic')} of ${count(answer.total)}: narrow the filter.`) : null,
+      answer.trash.length ? trash(answer.trash) : null);
   };
   const changed = async () => {
     await look();
-    announce(`${plural(shown.querySelectorAll('tbody th').length, 'topic')} shown`);
+    announce(`${plural(shown.querySelectorAll('#topics tbody th').length, 'topic')} shown`);
   };
   filter.addEventListener('input', () => changed().catch(e => page.fail(e)));
   internal.addEventListener('change', () => changed().catch(e => page.fail(e)));

@@ -1,0 +1,137 @@
+package io.moldau.log.dir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.StorageException;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+@StagesFaults
+class LogTrashTest {
+    private static final Path DIRECTORY = Path.of("/logs");
+    private static final Uuid ID = new Uuid(1, 2);
+    private static final TopicIdPartition ORDERS = new TopicIdPartition(ID, new TopicPartition("orders", 0));
+    private static final TopicIdPartition RENAMED = new TopicIdPartition(ID, new TopicPartition("renamed", 0));
+    private static final TopicIdPartition SUCCESSOR = new TopicIdPartition(new Uuid(3, 4), ORDERS.topicPartition());
+    private static final LogConfig CONFIG =
+            LogConfig.DEFAULTS.toBuilder().segmentBytes(600).build();
+
+    private final MockTime time = new MockTime();
+    private SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+
+    private LogDirs open() throws IOException {
+        return LogDirs.open(List.of(DIRECTORY), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+    }
+
+    private PartitionLog append(LogDirs dirs, TopicIdPartition partition, int count) {
+        var log = dirs.getOrCreate(partition, CONFIG);
+        for (int i = 0; i < count; i++) {
+            var batch = new BatchBuilder()
+                    .append(time.milliseconds(), new byte[1], new byte[20])
+                    .build();
+            log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        return log;
+    }
+
+    @Test
+    void aLogOutlastsRetentionARestartAndAnotherTopicOfItsName() throws Exception {
+        var dirs = open();
+        append(dirs, ORDERS, 20);
+        dirs.trash().add(ORDERS.topicPartition());
+        assertThat(dirs.logs()).isEmpty();
+        assertThat(LogFixture.records(append(dirs, SUCCESSOR, 1))).hasSize(1);
+        dirs.trash().add(SUCCESSOR.topicPartition());
+        dirs.runRetention(time.milliseconds() + 100 * CONFIG.retentionMs());
+        dirs.close();
+
+        dirs = open();
+        long readBefore = storage.bytesRead();
+        var log = dirs.getOrCreate(ORDERS, CONFIG);
+        assertThat(log.logEndOffset()).isEqualTo(20);
+        assertThat(storage.bytesRead()).as("bytes read by the undelete").isEqualTo(readBefore);
+        assertThat(LogFixture.records(log)).hasSize(20);
+
+        dirs.trash().purge(TrashNames.of(SUCCESSOR.topicId(), 0));
+        dirs.runMaintenance(time.milliseconds());
+        assertThat(storage.list(DIRECTORY)).noneMatch(name -> name.startsWith("trash~"));
+    }
+
+    @Test
+    void aCrashAtAnyStepLeavesOneLogWithEverything() throws Exception {
+        for (int kind = 0; kind < 3; kind++) {
+            int at = 1;
+            while (crashes(kind, at)) {
+                at++;
+            }
+            assertThat(at).isGreaterThan(10);
+        }
+    }
+
+    /// @return whether the two moves took so many steps
+    private boolean crashes(int kind, int at) throws IOException {
+        storage = new SimulatedStorage(time, new Random(at));
+        var dirs = open();
+        append(dirs, ORDERS, 20);
+        dirs.flushAll();
+        storage.crashAt(at);
+        try {
+            dirs.trash().add(ORDERS.topicPartition());
+            dirs.getOrCreate(RENAMED, CONFIG);
+        } catch (StorageException e) {
+            assertThat(storage.hasCrashed()).isTrue();
+        }
+        boolean crashed = storage.hasCrashed();
+        switch (kind) {
+            case 0 -> storage.killProcess();
+            case 1 -> storage.cutPower(SimulatedStorage.Unforced.LOST);
+            default -> storage.cutPower(SimulatedStorage.Unforced.RANDOM);
+        }
+
+        dirs = open();
+        String when = "crash " + kind + " at " + at;
+        assertThat(dirs.missingFolders()).as(when).isEmpty();
+        assertThat(dirs.logs().size() + dirs.trash().logs().size()).as(when).isOne();
+        dirs.trash().add(ORDERS.topicPartition());
+        assertThat(LogFixture.records(append(dirs, RENAMED, 1))).as(when).hasSize(21);
+        return crashed;
+    }
+
+    @Test
+    void aLogThatAFullDiskKeptOutOfTheTrashIsNotTakenForAStray() throws Exception {
+        var dirs = open();
+        append(dirs, ORDERS, 20);
+        storage.quota(0);
+        assertThatThrownBy(() -> dirs.trash().add(ORDERS.topicPartition())).isInstanceOf(ApiException.class);
+
+        storage.quota(Long.MAX_VALUE);
+        assertThat(LogFixture.records(append(dirs, SUCCESSOR, 1))).hasSize(1);
+        assertThat(LogFixture.records(dirs.getOrCreate(RENAMED, CONFIG))).hasSize(20);
+    }
+
+    @Test
+    void aLogInAFailedDirectoryDoesNotComeBackEmpty() throws Exception {
+        var dirs = open();
+        append(dirs, ORDERS, 20);
+        storage.failForces(1);
+        dirs.trash().add(ORDERS.topicPartition());
+        assertThatThrownBy(() -> dirs.getOrCreate(ORDERS, CONFIG)).isInstanceOf(StorageException.class);
+    }
+}
