@@ -3,6 +3,7 @@ package io.moldau.broker.component.trash;
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.component.Publishers;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
@@ -10,8 +11,11 @@ import io.moldau.log.dir.LogTrash;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.controller.op.TrashPolicy;
+import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TrashedTopic;
+import io.moldau.metadata.image.loader.LoaderManifest;
+import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.message.ReclaimTrashRequest;
 import io.moldau.metadata.record.MetadataRecords;
 import java.util.List;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /// Has the controller purge deleted topics, oldest first, while they hold space on a disk that is short of it. The
 /// broker deletes nothing by itself: an undelete would count on its logs.
-public final class TrashComponent implements Component {
+public final class TrashComponent implements Component, MetadataPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(TrashComponent.class);
     private static final long INTERVAL_MS = 1_000;
     private static final int MAX_BATCH = 4_096;
@@ -32,6 +36,8 @@ public final class TrashComponent implements Component {
     private final NodeContext node;
     private final LogDirs logs;
     private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean watching = new AtomicBoolean();
+    private volatile boolean started;
     private final AtomicLong reclaimed = new AtomicLong();
     /// Doubles while a disk stays short, so that one large topic goes alone and many small ones go soon.
     private volatile int batch = 1;
@@ -42,8 +48,31 @@ public final class TrashComponent implements Component {
     }
 
     @Override
+    public void addPublishers(Publishers publishers) {
+        publishers.add(Publishers.Phase.COORDINATORS, this);
+    }
+
+    @Override
     public void start() {
-        node.tasks().every(INTERVAL_MS, "check of the trash's disk space", this::reclaim);
+        started = true;
+        watchIfNeeded(node.image());
+    }
+
+    @Override
+    public String name() {
+        return "trash";
+    }
+
+    @Override
+    public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+        watchIfNeeded(newImage);
+    }
+
+    /// A broker that has seen no deleted topic has no timer for them.
+    private void watchIfNeeded(MetadataImage image) {
+        if (started && !image.trash().isEmpty() && watching.compareAndSet(false, true)) {
+            node.tasks().every(INTERVAL_MS, "check of the trash's disk space", this::reclaim);
+        }
     }
 
     private void reclaim() {

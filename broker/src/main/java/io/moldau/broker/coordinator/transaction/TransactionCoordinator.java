@@ -118,7 +118,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /// Topics were undeleted or purged, so their [ParkedEnds] are due.
     void onTopicsLeftTrash() {
-        runtime.submitToAll(TransactionShard::sendMissingMarkers);
+        runtime.submitToAll(TransactionShard::sweep);
     }
 
     private void onMarkersWritten(EndMarkers done) {

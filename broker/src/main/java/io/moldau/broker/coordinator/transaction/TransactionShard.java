@@ -523,12 +523,7 @@ public final class TransactionShard implements CoordinatorShard {
 
     /// Sends the markers of every decided transaction that has no sender. Runs for as long as any is decided and not
     /// complete, so an idle shard has no timer for it.
-    private CoordinatorResult sweep() {
-        sweepScheduled = false;
-        return sendMissingMarkers();
-    }
-
-    CoordinatorResult sendMissingMarkers() {
+    CoordinatorResult sweep() {
         var out = new CoordinatorResult.Builder();
         transactions.forEach((id, state) -> {
             if (state.status().isPrepared()) {
@@ -616,7 +611,10 @@ public final class TransactionShard implements CoordinatorShard {
         return switch (timer) {
             case TransactionTimer.Timeout timeout -> onTimeout(timeout, NO_ID, nowMs);
             case TransactionTimer.Completion(EndMarkers markers) -> completed(markers, nowMs);
-            case TransactionTimer.Sweep() -> sweep();
+            case TransactionTimer.Sweep() -> {
+                sweepScheduled = false;
+                yield sweep();
+            }
             case TransactionTimer.Expiration() -> expire(nowMs);
         };
     }

@@ -490,9 +490,10 @@ class AdminServerTest {
                 .orElseThrow();
         Map<String, Object> settings = Map.of("bootstrap.servers", listener.host() + ":" + listener.port());
         try (var admin = Admin.create(settings)) {
-            admin.createTopics(List.of(new NewTopic("words", 2, (short) 1)))
+            admin.createTopics(List.of(new NewTopic("words", 2, (short) 1), new NewTopic("old-words", 1, (short) 1)))
                     .all()
                     .get();
+            admin.deleteTopics(List.of("old-words")).all().get();
         }
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var record = new ProducerRecord<>("words", 0, "first", "a value");
