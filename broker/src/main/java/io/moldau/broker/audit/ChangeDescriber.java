@@ -103,7 +103,13 @@ final class ChangeDescriber {
                         before.cluster().mode(id).describe(),
                         after.cluster().mode(id).describe());
             }
-            case BACKUP -> new Described("backup", null, "requested");
+            case BACKUP ->
+                new Described(
+                        "backup",
+                        null,
+                        record.getBackup().getFull() > before.backups().backup().getFull()
+                                ? "requested in full"
+                                : "requested");
             case RESTORE ->
                 new Described(
                         "restore",

@@ -35,6 +35,15 @@ public record BackupState(BackupRecord backup, RestoreRecord restore) {
                 : new BackupState(backup, record.getRestore());
     }
 
+    /// Why the restore cannot go on; empty if it can.
+    public String restoreProblem() {
+        return restore.getLoadsList().stream()
+                .filter(load -> !load.getProblem().isEmpty())
+                .map(load -> "Broker " + load.getBrokerId() + ": " + load.getProblem())
+                .findFirst()
+                .orElse(restore.getProblem());
+    }
+
     /// Whether partitions are incomplete, so that none may have a leader.
     public boolean isRestoring() {
         return switch (restore.getPhase()) {

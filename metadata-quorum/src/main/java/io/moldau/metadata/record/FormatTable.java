@@ -250,7 +250,7 @@ final class FormatTable {
             // Level 3: backups
             row(LEVEL_3, "MetadataRecord", "backup restore"),
             row(LEVEL_3, "BackupRecord.Run", "broker_id copied_bytes remaining_offsets"),
-            row(LEVEL_3, "BackupRecord.Result", "cut cut_ms copied_bytes missed_offsets store full"),
+            row(LEVEL_3, "BackupRecord.Result", "cut cut_ms copied_bytes missed_offsets store full ticket"),
             row(LEVEL_3, "BackupRecord", "requested started finished run last problem full"),
             row(LEVEL_3, "RestoreRecord.Phase", "NONE REQUESTED IMPORTING LOADING OPEN FINISHED"),
             row(LEVEL_3, "RestoreRecord.Wanted", "cluster at_ms replicas excluded_topics"),

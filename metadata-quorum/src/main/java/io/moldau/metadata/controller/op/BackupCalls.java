@@ -90,8 +90,8 @@ public final class BackupCalls {
         } else {
             state.clearRun().setFinished(Math.max(state.getFinished(), ticket));
         }
-        if (request.hasResult()) {
-            state.setLast(request.getResult());
+        if (request.hasResult() && ticket >= state.getLast().getTicket()) {
+            state.setLast(request.getResult().toBuilder().setTicket(ticket));
         }
         return ControllerResult.atomic(
                 List.of(BackupState.recordOf(state.build())),

@@ -141,11 +141,7 @@ final class BackupCommand {
     }
 
     private static String restoreProblem(RestoreRecord restore) {
-        return restore.getLoadsList().stream()
-                .filter(load -> !load.getProblem().isEmpty())
-                .map(load -> "Broker " + load.getBrokerId() + ": " + load.getProblem())
-                .findFirst()
-                .orElse(restore.getProblem());
+        return new BackupState(BackupRecord.getDefaultInstance(), restore).restoreProblem();
     }
 
     private static Map<String, Object> json(BackupStatusResponse status) {
@@ -193,9 +189,11 @@ final class BackupCommand {
             long ticket = first.getBackup().getRequested();
             BackupStatusResponse status = follow(
                     context(), cluster, first, it -> it.getBackup().getFinished() < ticket, BackupCommand::backupText);
-            if (!status.getBackup().getProblem().isEmpty()) {
+            // The problem is no evidence either way: it may already be that of the next run.
+            if (status.getBackup().getLast().getTicket() < ticket) {
+                String problem = status.getBackup().getProblem();
                 throw new ToolException(
-                        "The backup failed: " + status.getBackup().getProblem(),
+                        "The backup failed: " + (problem.isEmpty() ? "the broker's log has the cause." : problem),
                         "Remove the cause and run 'moldau backup create'; it continues from what was copied.");
             }
             print(json(status), backupText(status));

@@ -17,7 +17,8 @@ record BackupAnswers(NodeView node) {
             long remainingOffsets,
             long missedOffsets,
             String problem,
-            String restorePhase) {}
+            String restorePhase,
+            String restoreProblem) {}
 
     Backup status() {
         BackupState state = node.image().get().backups();
@@ -31,6 +32,7 @@ record BackupAnswers(NodeView node) {
                 backup.getRun().getRemainingOffsets(),
                 backup.getLast().getMissedOffsets(),
                 backup.getProblem(),
-                state.restore().getPhase().name().toLowerCase(Locale.ROOT));
+                state.restore().getPhase().name().toLowerCase(Locale.ROOT),
+                state.restoreProblem());
     }
 }

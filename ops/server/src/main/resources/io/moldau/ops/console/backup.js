@@ -4,7 +4,7 @@ import { bytes, count, instant } from './format.js';
 
 /**
  * @typedef {{ running: boolean, lastCutMs: number | null, copiedBytes: number, remainingOffsets: number,
- *   missedOffsets: number, problem: string, restorePhase: string }} Backup
+ *   missedOffsets: number, problem: string, restorePhase: string, restoreProblem: string }} Backup
  */
 
 /**
@@ -21,7 +21,8 @@ export function backup(root, page) {
         ['State', status.running ? `running, ${count(status.remainingOffsets)} offsets left` : 'idle'],
         ['Copied', bytes(status.copiedBytes)], ['Missed offsets', count(status.missedOffsets)], ['Restore', status.restorePhase],
       ]),
-      ...(status.problem === '' ? [] : [h('p', {}, `Last error: ${status.problem}`)]));
+      ...(status.problem === '' ? [] : [h('p', {}, `Last error: ${status.problem}`)]),
+      ...(status.restoreProblem === '' ? [] : [h('p', {}, `The restore cannot go on: ${status.restoreProblem}`)]));
   });
   return 'Backup';
 }
