@@ -50,6 +50,9 @@ public final class GroupMetadataPublisher implements MetadataPublisher {
         for (var id : topics.changedPartitions().keySet()) {
             var before = topics.base().topic(id);
             var after = topics.image().topic(id);
+            if (before != null && after != null && !before.name().equals(after.name())) {
+                before = null; // It was undeleted under another name.
+            }
             if (after != null && (before == null || !samePlaces(before, after))) {
                 changed.add(after.name());
                 anyNew |= before == null;
