@@ -252,7 +252,7 @@ enum PlantedBug {
             new Swap(
                     "io.moldau.broker.component.backup.CutAttempt",
                     "",
-                    "io.moldau.broker.component.backup.CutAttempt",
+                    "io/moldau/broker/component/backup/CutAttempt",
                     "isUnchanged",
                     "anyOffsets")),
 
@@ -260,7 +260,7 @@ enum PlantedBug {
     BACKUP_DATA_BEFORE_OFFSETS(new Swap(
             "io.moldau.broker.component.backup.CutAttempt",
             "",
-            "io.moldau.broker.component.backup.CutAttempt",
+            "io/moldau/broker/component/backup/CutAttempt",
             "collect",
             "collectDataFirst")),
 
