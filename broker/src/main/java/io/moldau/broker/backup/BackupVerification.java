@@ -6,6 +6,7 @@ import io.moldau.metadata.message.SavedChain;
 import io.moldau.metadata.message.SavedCut;
 import io.moldau.metadata.message.SavedRange;
 import io.moldau.metadata.record.Id;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,8 +30,19 @@ public final class BackupVerification {
         this.progress = progress;
     }
 
-    /// @throws StoreException if the store fails; a corrupt or missing object is one of the [#problems]
+    /// @throws StoreException if the store fails or the cut is pruned; a corrupt or missing object is one of the
+    /// [#problems]
     public void verify(CutName name) throws StoreException {
+        int known = problems.size();
+        read(name);
+        if (problems.size() > known && !store.exists(BackupStore.CUTS, name)) {
+            throw new StoreException(
+                    StoreException.Kind.NOT_FOUND,
+                    "The cut of " + Instant.ofEpochMilli(name.timeMs()) + " was pruned while it was being verified.");
+        }
+    }
+
+    private void read(CutName name) throws StoreException {
         noting("", () -> {
             SavedCut cut = store.read(name);
             Map<Id, String> topics = new HashMap<>();

@@ -107,6 +107,19 @@ class BackupPruningTest {
                 .hasSizeLessThan(3 * cuts);
     }
 
+    @Test
+    void aVerificationDoesNotCallAPrunedCutCorrupt() throws Exception {
+        CutName old = cut(1, 0, page(0));
+        cut(2, 1, page(1));
+        BackupStore racing = watched(key -> {
+            if (key.startsWith(BackupStore.DATA)) {
+                new BackupPruning(store, SOURCE).prune(9, 9);
+            }
+        });
+        assertThatThrownBy(() -> new BackupVerification(racing, _ -> {}).verify(old))
+                .hasMessageContaining("was pruned");
+    }
+
     private interface Watcher {
         void beforeRead(String key) throws StoreException;
     }

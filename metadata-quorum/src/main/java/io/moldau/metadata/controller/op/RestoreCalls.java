@@ -84,7 +84,7 @@ public final class RestoreCalls {
         String used = use(image);
         if (used != null) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST,
+                    Errors.POLICY_VIOLATION,
                     "The cluster is not empty: " + used
                             + ". Restore into nodes with new, empty data directories, and keep"
                             + " clients away until the restore has started: they create topics and take producer ids.");
@@ -99,7 +99,7 @@ public final class RestoreCalls {
         }
         if (!wanted.getCluster().matches("[A-Za-z0-9_-]{0,22}")) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "That is not a source id. 'moldau backup list' shows the sources.");
+                    Errors.POLICY_VIOLATION, "That is not a source id. 'moldau backup list' shows the sources.");
         }
         checkExcluded(wanted.getExcludedTopicsList());
         return result(
@@ -116,11 +116,11 @@ public final class RestoreCalls {
         if (topics.size() > MAX_EXCLUDED_TOPICS
                 || topics.stream().anyMatch(name -> TopicNames.problem(name).isPresent())) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST, "Exclude at most " + MAX_EXCLUDED_TOPICS + " topics, by their names.");
+                    Errors.POLICY_VIOLATION, "Exclude at most " + MAX_EXCLUDED_TOPICS + " topics, by their names.");
         }
         if (topics.contains(TRANSACTIONS_TOPIC)) {
             throw new ApiException(
-                    Errors.INVALID_REQUEST,
+                    Errors.POLICY_VIOLATION,
                     "Without " + TRANSACTIONS_TOPIC + " the cut's open transactions would never end. Restore another"
                             + " cut instead.");
         }

@@ -112,7 +112,9 @@ class BackupIT {
             long second = number(backup(servers, "create", "--json"), "copiedBytes");
             long sinceFirst = (COMMITTED.get() - committedBeforeFirst + 1L) * PARTITIONS.size();
             assertThat(second).as("only new bytes").isBetween(1L, sinceFirst * PADDING.length() * 2);
-            assertThat(Ran.command("backup", "restore", "-b", servers).output()).contains("not empty");
+            assertThat(Ran.command("backup", "restore", "-b", servers).output())
+                    .contains("not empty", "empty data directories")
+                    .doesNotContain("violates the protocol");
             PARTITIONS.forEach(partition -> ORIGINAL.put(partition, read(servers, partition)));
             open.close(Duration.ZERO);
         }

@@ -121,6 +121,28 @@ class MishapsBackupIT {
         }
     }
 
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void aRestoreThatStoppedHalfwayGoesOnAfterARestart() throws Exception {
+        for (int i = 1; i <= 3; i++) {
+            produce("small", LARGE + i);
+            cluster("create").succeeded();
+        }
+        Path last = largest(store());
+        Path away = Files.move(last, folder.resolve("away"));
+        replaceNode();
+        assertThat(cluster("restore").output()).contains(last.getFileName().toString());
+        assertThat(Files.size(segment("restored", "small"))).isGreaterThan(2L * LARGE);
+        node.close();
+        Files.move(away, last);
+        node = start("restored");
+        Await.until(
+                "the restore goes on",
+                Duration.ofSeconds(60),
+                () -> cluster("status").succeeded().contains("is open"));
+        assertThat(segment("restored", "small")).hasSameBinaryContentAs(segment("original", "small"));
+    }
+
     private Path store() {
         return folder.resolve("backups");
     }
