@@ -124,12 +124,12 @@ final class AdminCluster implements Cluster {
     }
 
     /// A node that does not know a request closes the connection, so the release is checked first.
-    private Collection<org.apache.kafka.common.Node> operatorNodes() {
+    private Collection<org.apache.kafka.common.Node> operatorNodes(MessageLite request) {
         var supported = calls.get(
                         "the cluster's features", admin.describeFeatures().featureMetadata())
                 .supportedFeatures()
                 .get(MoldauVersion.FEATURE);
-        if (supported == null || supported.maxVersion() < MoldauVersion.LEVEL_2.level()) {
+        if (supported == null || !OperatorClient.isKnown(supported.maxVersion(), request)) {
             throw new ToolException(
                     "A node of the cluster at " + calls.asked()
                             + " is Apache Kafka or an older release of Moldau, and does not support this command.",

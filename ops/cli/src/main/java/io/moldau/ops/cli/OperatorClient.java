@@ -1,8 +1,10 @@
 package io.moldau.ops.cli;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.NodeCall;
+import io.moldau.metadata.record.FormatLevels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -13,7 +15,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -33,13 +35,14 @@ final class OperatorClient implements AutoCloseable {
 
     private final Properties properties;
     private final AdminCalls calls;
-    private final Supplier<Collection<Node>> discovery;
+    private final Function<MessageLite, Collection<Node>> discovery;
     private final Time time;
     private final Deque<Node> nodes = new ArrayDeque<>();
     private @Nullable OperatorConnection connection;
 
-    /// @param discovery the nodes that serve these requests; fails with a remedy if the cluster does not
-    OperatorClient(Properties properties, AdminCalls calls, Supplier<Collection<Node>> discovery, Time time) {
+    /// @param discovery the nodes that serve a request; fails with a remedy if the cluster does not
+    OperatorClient(
+            Properties properties, AdminCalls calls, Function<MessageLite, Collection<Node>> discovery, Time time) {
         this.properties = properties;
         this.calls = calls;
         this.discovery = discovery;
@@ -51,7 +54,7 @@ final class OperatorClient implements AutoCloseable {
         if (nodes.isEmpty()) {
             // The nodes that the operator named have just responded, so they come first.
             List<String> named = List.of(calls.asked().split(" *, *", -1));
-            discovery.get().stream()
+            discovery.apply(request).stream()
                     .sorted(Comparator.comparing(node -> !named.contains(node.host() + ":" + node.port())))
                     .forEach(nodes::addLast);
         }
@@ -79,6 +82,14 @@ final class OperatorClient implements AutoCloseable {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    /// Whether a node whose release supports up to this level knows the request.
+    static boolean isKnown(int supportedLevel, MessageLite request) {
+        return supportedLevel >= MoldauVersion.LATEST.level()
+                || (supportedLevel >= MoldauVersion.LEVEL_2.level()
+                        && supportedLevel
+                                >= FormatLevels.CURRENT.needed(request).level());
     }
 
     private OperatorConnection connected(long deadlineNanos) throws IOException {
