@@ -244,13 +244,13 @@ enum PlantedBug {
     /// Transactions go on and complete while a backup reads its offsets.
     BACKUP_COMPLETE_NOT_HELD(
             new Swap(
-                    "io.moldau.broker.component.backup.CutService",
+                    "io/moldau/broker/component/backup/CutService",
                     "",
                     "io/moldau/broker/coordinator/log/HeldCoordinatorLog",
                     "hold",
                     "holdNothing"),
             new Swap(
-                    "io.moldau.broker.component.backup.CutAttempt",
+                    "io/moldau/broker/component/backup/CutAttempt",
                     "",
                     "io/moldau/broker/component/backup/CutAttempt",
                     "isUnchanged",
@@ -258,7 +258,7 @@ enum PlantedBug {
 
     /// A backup reads the ends of the data before those of the group offsets.
     BACKUP_DATA_BEFORE_OFFSETS(new Swap(
-            "io.moldau.broker.component.backup.CutAttempt",
+            "io/moldau/broker/component/backup/CutAttempt",
             "",
             "io/moldau/broker/component/backup/CutAttempt",
             "collect",
