@@ -567,6 +567,15 @@ groups:
           summary: "{{ $labels.instance }} keeps failing to upload, read or delete tiered records"
           description: "Its log names the partition and the cause. Watch moldau_tier_upload_lag_records and the disks."
           runbook_url: "ops/docs/operations.md#moldautierfailing"
+      - alert: MoldauTierUploadsBehind
+        expr: "min_over_time(moldau_tier_upload_lag_records[15m]) > 0 and min_over_time(moldau_tier_upload_lag_records[15m]) >= max_over_time(moldau_tier_upload_lag_records[15m] offset 15m)"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The uploads of {{ $labels.instance }} to tiered storage do not catch up"
+          description: "Segments stay on disk until they are uploaded. Check the store, open transactions and remote.log.manager.copy.max.bytes.per.second."
+          runbook_url: "ops/docs/operations.md#moldautieruploadsbehind"
       - alert: MoldauRecoveryUnfinished
         expr: "moldau_hazards{kind=\"recovery_unfinished\"} > 0"
         for: 5m

@@ -1336,6 +1336,27 @@ tests:
               description: "Its log names the partition and the cause. Watch moldau_tier_upload_lag_records and the disks."
               runbook_url: "ops/docs/operations.md#moldautierfailing"
   - interval: 30s
+    name: MoldauTierUploadsBehind
+    input_series:
+      - series: "moldau_tier_upload_lag_records{instance=\"a:9644\"}"
+        values: "0+100x90"
+      - series: "moldau_tier_upload_lag_records{instance=\"b:9644\"}"
+        values: "9500-100x90"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauTierUploadsBehind
+        exp_alerts: []
+      - eval_time: 40m
+        alertname: MoldauTierUploadsBehind
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "The uploads of a:9644 to tiered storage do not catch up"
+              description: "Segments stay on disk until they are uploaded. Check the store, open transactions and remote.log.manager.copy.max.bytes.per.second."
+              runbook_url: "ops/docs/operations.md#moldautieruploadsbehind"
+  - interval: 30s
     name: MoldauRecoveryUnfinished
     input_series:
       - series: "moldau_hazards{kind=\"recovery_unfinished\",instance=\"a:9644\"}"

@@ -28,7 +28,8 @@ final class Reasons {
 
     static final String KERNEL = "The buffers of sockets between nodes are left to the kernel, which tunes them.";
 
-    static final String TIERED = "The built-in tiered storage has no plug-ins, quotas, copy lag or pools to tune.";
+    static final String TIERED =
+            "The built-in tiered storage has no plug-ins, fetch quota, copy lag, quota windows or pools to tune.";
 
     static final String COORDINATOR = "Coordinators run on the node's shared threads and write without lingering.";
 

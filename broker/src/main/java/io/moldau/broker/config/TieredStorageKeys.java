@@ -25,6 +25,11 @@ public final class TieredStorageKeys {
             .importance(LOW)
             .describedAs("How often copying and expiry run.");
 
+    public static final ConfigKey<Long> COPY_MAX_BYTES_PER_SECOND = ConfigKey.of(
+                    "remote.log.manager.copy.max.bytes.per.second", ConfigType.longAtLeast(1L))
+            .defaultTo(Long.MAX_VALUE)
+            .describedAs("Maximum bytes per second copied to remote storage.");
+
     public static final ConfigKey<Integer> READER_THREADS = ConfigKey.of(
                     "remote.log.reader.threads", ConfigType.intAtLeast(1))
             .defaultTo(10)
@@ -93,12 +98,7 @@ public final class TieredStorageKeys {
                                     .describedAs("Threads that copy segments to remote storage."),
                             Reasons.TIERED)
                     .clusterWide(),
-            KnownKey.accepted(
-                            ConfigKey.of("remote.log.manager.copy.max.bytes.per.second", ConfigType.longAtLeast(1L))
-                                    .defaultTo(Long.MAX_VALUE)
-                                    .describedAs("Maximum bytes per second copied to remote storage."),
-                            Reasons.TIERED)
-                    .clusterWide(),
+            KnownKey.used(COPY_MAX_BYTES_PER_SECOND).clusterWide(),
             KnownKey.accepted(
                     ConfigKey.of("remote.log.manager.copy.quota.window.num", ConfigType.intAtLeast(1))
                             .defaultTo(11)

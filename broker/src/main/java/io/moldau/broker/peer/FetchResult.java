@@ -57,6 +57,19 @@ public final class FetchResult implements AutoCloseable {
         return error;
     }
 
+    /// Whether it is empty although `offset` is committed: the leader has yet to download it from tiered storage.
+    public boolean isPending(long offset) {
+        return response != null
+                && !batches.hasRemaining()
+                && response.as(FetchResponseData.class)
+                                .responses()
+                                .getFirst()
+                                .partitions()
+                                .getFirst()
+                                .highWatermark()
+                        > offset;
+    }
+
     /// -1 after an error.
     public long logStartOffset() {
         return logStartOffset;

@@ -93,17 +93,27 @@ public final class PartitionClient {
 
     /// Committed batches from the leader, at least one if there is one, without waiting for more.
     public CompletableFuture<FetchResult> fetch(TopicPartition partition, long offset, int maxBytes) {
+        return fetch(partition, offset, maxBytes, 0);
+    }
+
+    /// The same, but the leader waits up to `waitMs` for the first batch.
+    public CompletableFuture<FetchResult> fetch(TopicPartition partition, long offset, int maxBytes, int waitMs) {
         TopicImage topic = image.get().topics().topic(partition.topic());
         return topic == null
                 ? CompletableFuture.completedFuture(FetchResult.failed(ApiError.of(Errors.UNKNOWN_TOPIC_OR_PARTITION)))
-                : fetchFrom(leader(partition), new TopicIdPartition(topic.id(), partition), offset, maxBytes);
+                : fetchFrom(leader(partition), new TopicIdPartition(topic.id(), partition), offset, maxBytes, waitMs);
     }
 
     /// The same from any replica (KIP-392).
     public CompletableFuture<FetchResult> fetchFrom(int broker, TopicIdPartition partition, long offset, int maxBytes) {
+        return fetchFrom(broker, partition, offset, maxBytes, 0);
+    }
+
+    private CompletableFuture<FetchResult> fetchFrom(
+            int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs) {
         var request = new FetchRequestData()
-                .setMaxWaitMs(0)
-                .setMinBytes(0)
+                .setMaxWaitMs(waitMs)
+                .setMinBytes(waitMs > 0 ? 1 : 0)
                 .setMaxBytes(maxBytes)
                 .setTopics(List.of(new FetchTopic()
                         .setTopicId(partition.topicId())

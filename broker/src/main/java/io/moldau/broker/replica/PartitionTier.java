@@ -8,7 +8,9 @@ import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.protocol.BufferRecords;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +54,20 @@ public record PartitionTier(Partition partition) {
                 found == null
                         ? RecordParts.EMPTY
                         : new RecordParts(
-                                List.of(found.records()), found.records().sizeInBytes()),
+                                List.of(copied(found.records())),
+                                found.records().sizeInBytes()),
                 onlyCommitted ? aborted : null);
+    }
+
+    /// A response must not keep a chunk on the heap that the cache has evicted. The socket needs this copy anyway.
+    private BufferRecords copied(BufferRecords records) {
+        MemorySource.Block block = partition.services.tails().memory().allocate(records.sizeInBytes());
+        try {
+            block.buffer().put(records.buffer());
+            return block.slice(0, records.sizeInBytes());
+        } finally {
+            block.release();
+        }
     }
 
     /// Whether the follower must start again at the tier's end: it needs records that are only there, or its last epoch
@@ -135,17 +149,21 @@ public record PartitionTier(Partition partition) {
         });
     }
 
-    /// Commits the new log start offset. A failure shows as a low watermark that does not rise.
+    /// The low watermark rises when the new log start offset is committed.
     void deleteBefore(int leaderEpoch, long offset) {
-        var _ = remote().deleteBefore(partition, leaderEpoch, offset).whenComplete((_, failure) -> {
-            if (failure != null) {
-                LOG.warn(
-                        "The log start offset was not committed partition={} offset={}: {}",
-                        partition.topicPartition(),
-                        offset,
-                        failure.toString());
-            }
-        });
+        remote().deleteBefore(partition, leaderEpoch, offset);
+    }
+
+    /// Whether the log has this offset in the store only.
+    public boolean isRemote(long offset) {
+        return offset >= partition.logStartOffset()
+                && offset < partition.log().view().localLogStartOffset();
+    }
+
+    /// Where a search by time must run, so that a hanging store occupies no thread of local reads; null for anywhere.
+    public @Nullable Executor searchThreads() {
+        RemoteLog remote = partition.services.remote().get();
+        return remote != null && isNeeded(pointer()) ? remote.threads() : null;
     }
 
     /// The first record whose time is at or after `timestamp`. Waits for the disk and the store.

@@ -8,6 +8,7 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 public interface RemoteLog {
@@ -27,8 +28,11 @@ public interface RemoteLog {
     /// The greatest timestamp of the uploaded records, -1 if there is none. Waits for the store.
     long maxTimestamp(Partition partition, TierPointer tier);
 
-    /// Asks the controller to move the log start offset.
-    CompletableFuture<?> deleteBefore(Partition partition, int leaderEpoch, long offset);
+    /// The threads that may wait for the store.
+    Executor threads();
+
+    /// Commits a log start offset, with retries while the replica leads in that epoch. Never waits.
+    void deleteBefore(Partition partition, int leaderEpoch, long offset);
 
     /// Downloads the producer snapshot at the tier's end; it is empty if the leader had none.
     CompletableFuture<byte[]> producersAtEnd(Partition partition, TierPointer tier);

@@ -38,6 +38,11 @@ public final class TailCache {
         return partitionBytes;
     }
 
+    /// Outside this cache's budget.
+    MemorySource memory() {
+        return memory;
+    }
+
     MemorySource.Block allocate(int bytes) {
         used.addAndGet(bytes);
         return memory.allocate(bytes);

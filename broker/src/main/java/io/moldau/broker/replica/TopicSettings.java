@@ -30,11 +30,7 @@ public record TopicSettings(
     /// The log of a tiered topic has no retention of its own: only what is committed to the tier may leave it.
     public TopicSettings with(TierSettings tiered) {
         LogConfig own = tiered.enabled()
-                ? log.toBuilder()
-                        .retentionMs(-1)
-                        .retentionBytes(-1)
-                        .storageBudgetBytes(-1)
-                        .build()
+                ? log.toBuilder().retentionMs(-1).retentionBytes(-1).build()
                 : log;
         return new TopicSettings(own, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tiered);
     }

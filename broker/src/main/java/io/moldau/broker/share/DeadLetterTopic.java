@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,11 @@ public final class DeadLetterTopic implements DeadLetters {
 
     /// So much of a log is read at a time for the sake of letters.
     private static final int READ_BYTES = 1 << 20;
+
+    /// How often, and how many times, a letter looks whether its record has come from tiered storage.
+    private static final long DOWNLOAD_PAUSE_MS = 100;
+
+    private static final int DOWNLOAD_LOOKS = 600;
 
     private final Services services;
 
@@ -97,6 +103,7 @@ public final class DeadLetterTopic implements DeadLetters {
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private List<DeadRecords> left;
         private int tries;
+        private int looks;
 
         Mail(String groupId, Partition from, List<DeadRecords> records) {
             this.groupId = groupId;
@@ -155,6 +162,10 @@ public final class DeadLetterTopic implements DeadLetters {
             Originals originals = services.settings().copiesRecords(groupId)
                     ? originals(topic, left.getFirst().first(), left.getLast().last())
                     : new Originals(Map.of(), Long.MAX_VALUE);
+            if (originals == null) {
+                stepAfter(DOWNLOAD_PAUSE_MS);
+                return;
+            }
             DeadLetterBatch batch = DeadLetterBatch.of(
                     new DeadLetterBatch.Origin(
                             groupId,
@@ -185,7 +196,10 @@ public final class DeadLetterTopic implements DeadLetters {
                 giveUp(topic, reason);
                 return;
             }
-            long pauseMs = FIRST_PAUSE_MS << (tries - 1);
+            stepAfter(FIRST_PAUSE_MS << (tries - 1));
+        }
+
+        private void stepAfter(long pauseMs) {
             services.timer()
                     .schedule(
                             services.time().nanoseconds() + TimeUnit.MILLISECONDS.toNanos(pauseMs),
@@ -210,13 +224,26 @@ public final class DeadLetterTopic implements DeadLetters {
         }
 
         /// As far as one read gives them. One that is not in the log any more gets its letter without it.
-        private Originals originals(String topic, long first, long last) {
+        ///
+        /// @return null while they are downloaded from tiered storage
+        private @Nullable Originals originals(String topic, long first, long last) {
+            PartitionRead read = from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true);
+            if (read instanceof PartitionRead.Data some && some.records().sizeInBytes() > 0) {
+                looks = 0;
+            } else if (from.isLeader() && from.tier().isRemote(first)) {
+                if (++looks < DOWNLOAD_LOOKS) {
+                    return null;
+                }
+                LOG.warn(
+                        "Writing to the dead-letter topic without the original records partition={}: tiered storage does not return offset {}",
+                        from.topicPartition(),
+                        first);
+            }
             var found = new DeadOriginals(
                     left,
                     services.settings().maxMessageBytes(topic),
                     from.log().recordMemory().decompression());
-            if (from.read(first, READ_BYTES, true, FetchIsolation.HIGH_WATERMARK, -1, -1, true)
-                    instanceof PartitionRead.Data data) {
+            if (read instanceof PartitionRead.Data data) {
                 try {
                     found.collect(data.records());
                 } catch (IOException | MalformedMessageException | ApiException e) {

@@ -2,6 +2,7 @@ package io.moldau.log.piece;
 
 import io.moldau.log.piece.PieceIndex.Aborted;
 import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.recovery.ProducerRecovery;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.store.ObjectContent;
@@ -11,13 +12,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The rest of one closed segment, ready for upload. Valid while its [SegmentSet] is open.
 public record SegmentPiece(ObjectContent records, PieceIndex index) {
+    /// Downloads the index of the piece before this one, null if there is none.
+    public interface Previous {
+        @Nullable
+        PieceIndex index() throws StoreException;
+    }
+
     /// Reads and verifies the segment at `index` from the batch that holds `offset` on. The segment must end at or
-    /// below
-    /// the last stable offset, so that all its transactions are decided.
-    public static SegmentPiece of(SegmentSet log, int index, long offset, int chunkBytes)
+    /// below the last stable offset, so that all its transactions are decided.
+    public static SegmentPiece of(SegmentSet log, int index, long offset, int chunkBytes, Previous previous)
             throws IOException, StoreException {
         LogSegment segment = log.segments().get(index);
         int size = log.sizeOf(index);
@@ -41,9 +48,31 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
         var chunks = Pieces.scan(records, segment.baseOffset(), end, chunkBytes);
         byte[] producers = log.producerSnapshotBefore(index + 1);
         var snapshot =
-                ByteBuffer.wrap(producers != null && ProducerSnapshot.isIntact(producers) ? producers : new byte[0]);
+                ByteBuffer.wrap(isIntact(producers) ? producers : rebuiltProducers(log, index, offset, previous));
         return new SegmentPiece(
                 records, new PieceIndex(offset, end, chunks, aborted(log, index, offset, end), snapshot));
+    }
+
+    private static boolean isIntact(byte @Nullable [] snapshot) {
+        return snapshot != null && ProducerSnapshot.isIntact(snapshot);
+    }
+
+    /// A crash can lose a snapshot. A new replica needs one for sequences and for transactions that span the tier's
+    /// end.
+    private static byte[] rebuiltProducers(SegmentSet log, int index, long offset, Previous previous)
+            throws IOException, StoreException {
+        byte[] local = log.producerSnapshotBefore(index);
+        PieceIndex before = isIntact(local) ? null : previous.index();
+        if (before == null || before.endOffset() != offset) {
+            return ProducerRecovery.snapshotAfter(
+                    log,
+                    index,
+                    local == null ? new byte[0] : local,
+                    log.segments().get(index).baseOffset());
+        }
+        byte[] uploaded = new byte[before.producerSnapshot().remaining()];
+        before.producerSnapshot().duplicate().get(uploaded);
+        return ProducerRecovery.snapshotAfter(log, index, uploaded, offset);
     }
 
     private static List<Aborted> aborted(SegmentSet log, int first, long offset, long end) throws IOException {

@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -58,6 +59,14 @@ public final class ProducerSnapshot {
                         buffer.getInt(at + 16),
                         buffer.getLong(at + 20)))
                 : Optional.empty();
+    }
+
+    /// A snapshot that any log accepts, as it does Kafka's.
+    public static byte[] withoutOwner(ProducerStates states) {
+        byte[] owned = format(states, new Owner(Uuid.ZERO, 0, 0));
+        byte[] content = Arrays.copyOf(owned, owned.length - OWNER_SIZE);
+        ByteBuffer.wrap(content).putInt(CRC_OFFSET, (int) crc(content));
+        return content;
     }
 
     public static byte[] format(ProducerStates states, Owner owner) {

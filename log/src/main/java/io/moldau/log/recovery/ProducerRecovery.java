@@ -6,6 +6,7 @@ import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogStorage;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,18 @@ public final class ProducerRecovery {
             replay.read(segments, segments.getLast().sizeInBytes());
         }
         return replay.finish(endOffset);
+    }
+
+    /// The snapshot at the end of a closed segment. Changes no file.
+    ///
+    /// @param snapshot that at `fromOffset`, which is in the segment; no producers if it is not intact
+    public static byte[] snapshotAfter(SegmentSet log, int index, byte[] snapshot, long fromOffset) throws IOException {
+        var recovery =
+                new ProducerRecovery(log.storage(), log.directory(), Uuid.ZERO, 0, log.segments(), new TreeSet<>());
+        var states = ProducerSnapshot.parse(snapshot, 0, Long.MAX_VALUE).orElseGet(ProducerStates::new);
+        recovery.new Replay(states, fromOffset, Long.MAX_VALUE, 0)
+                .read(log.segments().get(index), log.sizeOf(index));
+        return ProducerSnapshot.withoutOwner(states);
     }
 
     /// For a log whose end is still to be found: who checks its batches hands them on, so that they are read once.

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestContext;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// ListOffsets, versions 1 to 11. Timestamps below zero ask for a place instead of a time; which of them a version
 /// knows is in [#lowestVersion].
@@ -65,22 +67,32 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
 
     @Override
     public void handle(RequestContext context, ListOffsetsRequestData request) {
-        if (needsDisk(request)) {
-            RequestTasks.answer(readers, context, () -> answer(context, request));
+        Executor threads = threadsFor(request);
+        if (threads != null) {
+            RequestTasks.answer(threads, context, () -> answer(context, request));
         } else {
             context.respond(answer(context, request));
         }
     }
 
-    private static boolean needsDisk(ListOffsetsRequestData request) {
+    /// Null if the request needs neither the disk nor the store.
+    private @Nullable Executor threadsFor(ListOffsetsRequestData request) {
+        Executor threads = null;
         for (ListOffsetsTopic topic : request.topics()) {
             for (ListOffsetsPartition partition : topic.partitions()) {
                 if (partition.timestamp() >= 0 || partition.timestamp() == MAX_TIMESTAMP) {
-                    return true;
+                    Executor remote = partitions.get(new TopicPartition(topic.name(), partition.partitionIndex()))
+                                    instanceof HostedPartition.Online(Partition replica)
+                            ? replica.tier().searchThreads()
+                            : null;
+                    if (remote != null) {
+                        return remote;
+                    }
+                    threads = readers;
                 }
             }
         }
-        return false;
+        return threads;
     }
 
     private ListOffsetsResponseData answer(RequestContext context, ListOffsetsRequestData request) {

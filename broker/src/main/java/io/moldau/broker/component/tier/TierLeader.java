@@ -4,6 +4,7 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition;
+import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.retention.RetentionPolicy;
@@ -35,6 +36,7 @@ final class TierLeader {
 
     private final NodeContext node;
     private final TierStore tiers;
+    private final UploadQuota quota;
     private final Partition partition;
     final int leaderEpoch;
     private final long deleteDelayNanos;
@@ -51,7 +53,18 @@ final class TierLeader {
     private final Set<String> deleted = new HashSet<>();
     private long nextSweepNanos;
 
-    TierLeader(NodeContext node, TierStore tiers, Partition partition, int leaderEpoch, long deleteDelayMs) {
+    /// When a segment may next be closed for its age or size.
+    long nextRollNanos;
+
+    TierLeader(
+            NodeContext node,
+            TierStore tiers,
+            UploadQuota quota,
+            Partition partition,
+            int leaderEpoch,
+            long deleteDelayMs) {
+        this.quota = quota;
+        this.nextRollNanos = node.time().nanoseconds();
         this.node = node;
         this.tiers = tiers;
         this.partition = partition;
@@ -85,7 +98,11 @@ final class TierLeader {
         }
         proposed = null;
         if (!tier.manifest().equals(manifestName)) {
-            manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
+            try {
+                manifest = TierManifest.of(tiers.objects(), tiers.prefix(partition), tier);
+            } catch (StoreException e) {
+                return replaceLostManifest(settings, tier, image, e);
+            }
             manifestName = tier.manifest();
             Set<String> garbage = Set.copyOf(manifest.garbage());
             garbageSinceNanos.keySet().retainAll(garbage);
@@ -96,11 +113,37 @@ final class TierLeader {
             collect(tier, image);
         }
         if (!settings.enabled()) {
-            return settings.deleting() && !manifest.pieces().isEmpty() && propose(tier, tier.endOffset(), null, image);
+            return settings.deleting() && !manifest.pieces().isEmpty() && proposeEmpty(tier, image);
         }
         try (SegmentSet log = partition.log().pinSegments()) {
             return log != null && advance(settings, tier, log, image, nowMs);
         }
+    }
+
+    /// Without its manifest the tier can neither grow nor shrink, until an operator gives up its records.
+    private boolean replaceLostManifest(
+            TierSettings settings, TierPointer tier, MetadataImage image, StoreException failure)
+            throws StoreException {
+        if (failure.kind() != StoreException.Kind.NOT_FOUND && failure.kind() != StoreException.Kind.CORRUPT) {
+            throw failure;
+        }
+        if (tier.hasRecords() && !settings.deleting()) {
+            throw new StoreException(
+                    failure.kind(),
+                    failure.getMessage() + " Restore that object, or give up the offsets below " + tier.endOffset()
+                            + " with DeleteRecords.",
+                    failure);
+        }
+        manifest = TierManifest.EMPTY;
+        manifestName = "";
+        return proposeEmpty(tier, image);
+    }
+
+    /// The tier's end moves back, not its start forward: that would delete local records if tiering is enabled again.
+    private boolean proposeEmpty(TierPointer tier, MetadataImage image) throws StoreException {
+        String name = putManifest(tier, manifest.pieces().size(), null, image).name();
+        send(new TierPointer(tier.generation() + 1, tier.startOffset(), tier.startOffset(), -1, 0, name));
+        return true;
     }
 
     private boolean advance(TierSettings settings, TierPointer tier, SegmentSet log, MetadataImage image, long nowMs)
@@ -122,9 +165,13 @@ final class TierLeader {
         while (index < last && log.endOf(index) <= from) {
             index++;
         }
-        if (settings.copying() && index < last && log.endOf(index) <= log.lastStableOffset()) {
-            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES);
+        if (settings.copying()
+                && index < last
+                && log.endOf(index) <= log.lastStableOffset()
+                && quota.waitNanos() == 0) {
+            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier));
             String name = freshName(tier, image);
+            quota.charge(piece.index().size());
             Pieces.put(tiers.objects(), tiers.prefix(partition) + name, piece.records(), piece.index());
             tiers.uploadedBytes.add(piece.index().size());
             if (partition.log().hasChangedSince(log)) {
@@ -149,12 +196,34 @@ final class TierLeader {
         return false;
     }
 
+    private @Nullable PieceIndex producersAtEnd(TierPointer tier) throws StoreException {
+        return tier.hasRecords()
+                ? Pieces.index(
+                        tiers.objects(),
+                        tiers.prefix(partition) + manifest.pieces().getLast().name())
+                : null;
+    }
+
     private record Uploaded(Piece piece, int endEpoch) {}
+
+    private record Written(String name, long bytes) {}
 
     /// Writes the next manifest, without the pieces below `start`, and commits it.
     private boolean propose(TierPointer tier, long start, @Nullable Uploaded uploaded, MetadataImage image)
             throws StoreException {
-        int dropped = manifest.pieceFor(start);
+        Written next = putManifest(tier, manifest.pieceFor(start), uploaded, image);
+        send(new TierPointer(
+                tier.generation() + 1,
+                start,
+                uploaded == null ? tier.endOffset() : uploaded.piece().endOffset(),
+                uploaded == null ? tier.endEpoch() : uploaded.endEpoch(),
+                next.bytes(),
+                next.name()));
+        return true;
+    }
+
+    private Written putManifest(TierPointer tier, int dropped, @Nullable Uploaded uploaded, MetadataImage image)
+            throws StoreException {
         var pieces = new ArrayList<>(
                 manifest.pieces().subList(dropped, manifest.pieces().size()));
         var garbage = new ArrayList<>(manifest.garbage());
@@ -171,14 +240,7 @@ final class TierLeader {
         var next = new TierManifest(pieces, garbage);
         String name = freshName(tier, image) + ".manifest";
         next.put(tiers.objects(), tiers.prefix(partition) + name);
-        send(new TierPointer(
-                tier.generation() + 1,
-                start,
-                uploaded == null ? tier.endOffset() : uploaded.piece().endOffset(),
-                uploaded == null ? tier.endEpoch() : uploaded.endEpoch(),
-                next.bytes(),
-                name));
-        return true;
+        return new Written(name, next.bytes());
     }
 
     private void send(TierPointer pointer) {

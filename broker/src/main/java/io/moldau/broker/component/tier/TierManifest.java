@@ -12,7 +12,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 public record TierManifest(List<Piece> pieces, List<String> garbage) {
@@ -53,8 +52,10 @@ public record TierManifest(List<Piece> pieces, List<String> garbage) {
     }
 
     void put(ObjectStore store, String key) throws StoreException {
-        var out = ByteBuffer.allocate(8 + (pieces.size() + garbage.size()) * (Byte.MAX_VALUE + 29))
-                .putInt(pieces.size());
+        int size = 8
+                + pieces.stream().mapToInt(it -> 29 + it.name().length()).sum()
+                + garbage.stream().mapToInt(it -> 1 + it.length()).sum();
+        var out = ByteBuffer.allocate(size).putInt(pieces.size());
         for (Piece piece : pieces) {
             putName(out, piece.name())
                     .putLong(piece.endOffset())
@@ -64,7 +65,7 @@ public record TierManifest(List<Piece> pieces, List<String> garbage) {
         }
         out.putInt(garbage.size());
         garbage.forEach(it -> putName(out, it));
-        FORMAT.put(store, key, Arrays.copyOf(out.array(), out.position()));
+        FORMAT.put(store, key, out.array());
     }
 
     /// @param prefix of the partition

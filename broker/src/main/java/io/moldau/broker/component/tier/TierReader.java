@@ -48,8 +48,11 @@ public final class TierReader implements RemoteLog {
     @Override
     public @Nullable Batches read(
             Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne) {
+        if (maxBytes <= 0 && !atLeastOne) {
+            return null;
+        }
         String prefix = tiers.prefix(partition);
-        PartitionTier reader = partition.tier();
+        Runnable reader = new Waker(partition.tier());
         TierManifest manifest = cache.get(
                 prefix + tier.manifest(),
                 reader,
@@ -84,6 +87,19 @@ public final class TierReader implements RemoteLog {
                 "Offset " + offset + " of " + partition.topicPartition() + " is neither local nor in the tier.");
     }
 
+    /// Equal for all readers of a partition.
+    private record Waker(PartitionTier tier) implements Runnable {
+        @Override
+        public void run() {
+            tier.wakeReaders();
+        }
+    }
+
+    @Override
+    public Executor threads() {
+        return threads;
+    }
+
     /// @return how many of the chunks lie beyond the piece
     private int prefetch(String name, PieceIndex index, int from, int count) {
         int end = Math.min(from + count, index.chunks().size());
@@ -91,7 +107,7 @@ public final class TierReader implements RemoteLog {
         return from + count - end;
     }
 
-    private @Nullable PieceIndex index(String name, @Nullable PartitionTier reader) {
+    private @Nullable PieceIndex index(String name, @Nullable Runnable reader) {
         return cache.get(
                 Pieces.indexKey(name),
                 reader,
@@ -104,7 +120,7 @@ public final class TierReader implements RemoteLog {
                 }));
     }
 
-    private byte @Nullable [] chunk(String name, Chunk chunk, @Nullable PartitionTier reader) {
+    private byte @Nullable [] chunk(String name, Chunk chunk, @Nullable Runnable reader) {
         return cache.get(
                 name + "@" + chunk.position(),
                 reader,
@@ -224,8 +240,8 @@ public final class TierReader implements RemoteLog {
     }
 
     @Override
-    public CompletableFuture<?> deleteBefore(Partition partition, int leaderEpoch, long offset) {
-        return tiers.commitStart(partition, leaderEpoch, offset);
+    public void deleteBefore(Partition partition, int leaderEpoch, long offset) {
+        tiers.deleteBefore(partition, leaderEpoch, offset);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 /// The cluster's object store and its pointers in the quorum, as one broker reaches them. Thread-safe.
 import io.moldau.log.store.ObjectFormat;
@@ -12,11 +13,19 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.message.CommitTierRequest;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TierStoreRecord;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 public final class TierStore {
+    private static final Logger LOG = LoggerFactory.getLogger(TierStore.class);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final ObjectFormat MARKER = new ObjectFormat("store marker", 0x4D54_534D, 1, 1024);
 
     final LongAdder uploadedBytes = new LongAdder();
@@ -25,6 +34,11 @@ public final class TierStore {
     private final NodeContext node;
     private final ObjectStore objects;
     private final LongSupplier brokerEpoch;
+
+    private record Leadership(Partition partition, int epoch) {}
+
+    /// The greatest log start offset that DeleteRecords wants and that is not committed. Each has one commit under way.
+    private final Map<Leadership, Long> wantedStarts = new HashMap<>();
 
     public TierStore(NodeContext node, ObjectStore objects, LongSupplier brokerEpoch) {
         this.node = node;
@@ -54,6 +68,47 @@ public final class TierStore {
     /// Throws unless this broker reaches the store that the cluster uses.
     void checkMarker(Uuid storeId) throws StoreException {
         MARKER.get(objects, TierNames.marker(storeId));
+    }
+
+    void deleteBefore(Partition partition, int leaderEpoch, long offset) {
+        var leadership = new Leadership(partition, leaderEpoch);
+        boolean first;
+        synchronized (wantedStarts) {
+            first = !wantedStarts.containsKey(leadership);
+            wantedStarts.merge(leadership, offset, Math::max);
+        }
+        if (first) {
+            commitWanted(leadership);
+        }
+    }
+
+    private void commitWanted(Leadership of) {
+        long offset;
+        synchronized (wantedStarts) {
+            if (of.partition().isRetired() || of.partition().checkLeader(of.epoch()) != Errors.NONE) {
+                wantedStarts.remove(of);
+                return;
+            }
+            offset = Objects.requireNonNull(wantedStarts.get(of));
+        }
+        var _ = commitStart(of.partition(), of.epoch(), offset).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.warn(
+                        "The log start offset was not committed and will be retried partition={} offset={}: {}",
+                        of.partition().topicPartition(),
+                        offset,
+                        failure.toString());
+                node.timer().schedule(node.time().nanoseconds() + RETRY_NANOS, () -> commitWanted(of));
+            } else if (!isSettled(of, offset)) {
+                commitWanted(of);
+            }
+        });
+    }
+
+    private boolean isSettled(Leadership of, long committed) {
+        synchronized (wantedStarts) {
+            return wantedStarts.remove(of, committed);
+        }
     }
 
     CompletableFuture<?> commitStart(Partition partition, int leaderEpoch, long offset) {

@@ -2,6 +2,7 @@ package io.moldau.broker.component.tier;
 
 import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.config.LogKeys;
 import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.config.TieredStorageKeys;
 import io.moldau.broker.replica.Partition;
@@ -24,6 +25,8 @@ import io.moldau.metadata.message.CommitTierRequest;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +50,12 @@ public final class TierTask implements Task {
     private final Deque<Partition> round = new ArrayDeque<>();
     private final Map<Partition, TierLeader> leaders = new LinkedHashMap<>();
     private final LongAdder errors = new LongAdder();
+    private final UploadQuota quota = new UploadQuota();
+    private final long rollIntervalNanos;
+
+    /// A round begins after it, so that partitions take turns under the quota.
+    private @Nullable Partition lastUploader;
+
     private @Nullable Uuid proposedStoreId;
     private boolean busy;
 
@@ -55,12 +64,15 @@ public final class TierTask implements Task {
         this.tiers = tiers;
         this.partitions = partitions;
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().get(TieredStorageKeys.TASK_INTERVAL_MS));
+        this.rollIntervalNanos =
+                TimeUnit.MILLISECONDS.toNanos(node.config().get(LogKeys.LOG_RETENTION_CHECK_INTERVAL_MS));
         this.deleteDelayMs = node.config().get(TieredStorageKeys.DELETE_DELAY_MS);
     }
 
     @Override
     public long step(Pace pace) {
         Partition partition = round.poll();
+        updateQuota();
         try {
             if (partition == null) {
                 busy = false;
@@ -69,13 +81,22 @@ public final class TierTask implements Task {
                 visit(partition);
             }
         } catch (StoreException | IOException | ApiException | StorageException e) {
-            errors.increment();
-            LOG.warn(
-                    "Tiered storage work failed and will be retried partition={}: {}",
-                    partition == null ? "none" : partition.topicPartition(),
-                    e.getMessage());
+            failed(partition, e);
         }
-        return !round.isEmpty() ? 0 : busy ? Math.min(BUSY_NANOS, intervalNanos) : intervalNanos;
+        if (!round.isEmpty()) {
+            return 0;
+        }
+        long due = busy ? BUSY_NANOS : quota.waitNanos();
+        return due > 0 ? Math.min(due, intervalNanos) : intervalNanos;
+    }
+
+    private void updateQuota() {
+        quota.update(
+                node.resolver()
+                        .ofBroker(
+                                TieredStorageKeys.COPY_MAX_BYTES_PER_SECOND,
+                                node.image().configs()),
+                node.time().nanoseconds());
     }
 
     private void beginRound() throws StoreException {
@@ -89,6 +110,8 @@ public final class TierTask implements Task {
             node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
             return;
         }
+        // Before the store is needed: while it is down, DeleteRecords is what frees disk space.
+        tiered.forEach(this::releaseDeleted);
         Uuid storeId = image.tiers().storeId();
         if (storeId.equals(Uuid.ZERO)) {
             proposedStoreId =
@@ -110,7 +133,9 @@ public final class TierTask implements Task {
             throw e;
         }
         node.hazards().clear(Hazard.TIER_STORE_UNUSABLE, "");
-        round.addAll(tiered);
+        var ordered = new ArrayList<>(tiered);
+        Collections.rotate(ordered, -1 - ordered.indexOf(lastUploader));
+        round.addAll(ordered);
         if (proposedStoreId != null && !proposedStoreId.equals(storeId)) {
             tiers.objects().delete(List.of(TierNames.marker(proposedStoreId)));
         }
@@ -160,42 +185,76 @@ public final class TierTask implements Task {
         int epoch = partition.leaderEpoch();
         boolean leads = partition.checkLeader(epoch) == Errors.NONE;
         TierSettings settings = partition.settings().tier();
-        if (settings.enabled()) {
-            releaseLocal(partition, settings, leads);
-        }
+        boolean expired = settings.enabled() && releaseLocal(partition, settings);
         if (leads) {
             TierLeader leader = leaders.get(partition);
             if (leader == null || leader.leaderEpoch != epoch) {
-                leader = new TierLeader(node, tiers, partition, epoch, deleteDelayMs);
+                leader = new TierLeader(node, tiers, quota, partition, epoch, deleteDelayMs);
                 leaders.put(partition, leader);
             }
-            busy |= leader.step(settings, node.image());
+            // Only closed segments are uploaded. Without the interval, a local retention of 0 would make a piece of
+            // every few records.
+            long now = node.time().nanoseconds();
+            if (expired && now - leader.nextRollNanos >= 0) {
+                partition.rollSegment();
+                leader.nextRollNanos = now + rollIntervalNanos;
+            }
+            long owed = quota.waitNanos();
+            try {
+                busy |= leader.step(settings, node.image());
+            } finally {
+                lastUploader = quota.waitNanos() > owed ? partition : lastUploader;
+            }
         }
+    }
+
+    /// Moves the local log start up to the committed start of the whole log.
+    private void releaseDeleted(Partition partition) {
+        long start = Math.min(partition.tier().pointer().startOffset(), partition.highWatermark());
+        try {
+            if (!partition.isRetired()
+                    && start > partition.log().view().localLogStartOffset()
+                    && !partition.tier().conflicts()) {
+                partition.log().advanceLogStartOffset(start);
+            }
+        } catch (ApiException | StorageException e) {
+            failed(partition, e);
+        }
+    }
+
+    private void failed(@Nullable Partition partition, Exception e) {
+        errors.increment();
+        LOG.warn(
+                "Tiered storage work failed and will be retried partition={}: {}",
+                partition == null ? "none" : partition.topicPartition(),
+                e.getMessage());
     }
 
     /// Moves the local log start over segments that are committed to the tier and beyond local retention. The log's own
     /// retention then deletes them.
-    private void releaseLocal(Partition partition, TierSettings settings, boolean leads) throws IOException {
+    ///
+    /// @return whether the active segment is beyond local retention
+    private boolean releaseLocal(Partition partition, TierSettings settings) throws IOException {
         TierPointer tier = settings.pointer(partition.topicPartition().partition());
         long nowMs = node.time().milliseconds();
         try (SegmentSet log = partition.log().pinSegments()) {
             if (log == null || partition.tier().conflicts()) {
-                return;
+                return false;
             }
             var segments = LocalSegments.after(log, log.localLogStartOffset());
             long uploaded = Math.min(tier.endOffset(), log.lastStableOffset());
             long start = Math.max(
-                    LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs),
-                    Math.min(tier.startOffset(), partition.highWatermark()));
+                    LocalSegments.expiredBelow(settings.local(), segments, uploaded, nowMs), log.localLogStartOffset());
             if (start > log.localLogStartOffset()) {
                 partition.log().advanceLogStartOffset(start);
             }
-            // Only closed segments are uploaded or deleted.
-            boolean expired = LocalSegments.expiredBelow(settings.local(), segments, log.lastStableOffset(), nowMs)
-                    == log.logEndOffset();
-            if ((expired || start >= log.logEndOffset()) && (leads || start >= log.logEndOffset())) {
+            // Only closed segments are deleted.
+            if (start >= log.logEndOffset() && log.activeSize() > 0) {
                 partition.rollSegment();
+                return false;
             }
+            return LocalSegments.expiredBelow(settings.local(), segments, log.lastStableOffset(), nowMs)
+                    == log.logEndOffset();
         }
     }
 

@@ -115,6 +115,7 @@ final class Answers {
     /// @param startOffset of the first record that is left, as the leader says; null if it does not
     /// @param endOffset the high watermark, the same
     /// @param local what this node's replica says; null if it has none
+    /// @param tier null if it has no records in tiered storage
     record Partition(
             int partition,
             @Nullable Integer leader,
@@ -128,7 +129,11 @@ final class Answers {
             @Nullable Long startOffset,
             @Nullable Long endOffset,
             @Nullable Replica local,
-            @Nullable Long sizeInBytes) {}
+            @Nullable Long sizeInBytes,
+            @Nullable Tier tier) {}
+
+    /// @param endOffset the first that is not uploaded
+    record Tier(long startOffset, long endOffset, long sizeInBytes) {}
 
     record Replica(long logStartOffset, long highWatermark, long logEndOffset, long sizeInBytes, int segments) {}
 

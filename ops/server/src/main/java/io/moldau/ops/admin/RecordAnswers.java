@@ -128,7 +128,9 @@ final class RecordAnswers {
         NodeView.Broker broker = node.broker();
         if (broker != null
                 && broker.partitions().get(name) instanceof HostedPartition.Online(Partition replica)
-                && replica.isLeader()) {
+                && replica.isLeader()
+                // A fetch reaches tiered storage too, and has a timeout.
+                && !replica.settings().tier().enabled()) {
             return new LocalSource(replica);
         }
         return partition == null || Leaders.isOffline(node.image().get().cluster(), partition)

@@ -9,6 +9,7 @@ import io.moldau.common.acl.AclOperation;
 import io.moldau.common.acl.ResourceType;
 import io.moldau.log.LogView;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.ops.state.Leaders;
@@ -156,7 +157,18 @@ final class TopicAnswers {
                 offsets == null ? null : offsets.startOffset(),
                 offsets == null ? null : offsets.endOffset(),
                 local(id),
-                measured.sizes().get(id));
+                measured.sizes().get(id),
+                tier(id));
+    }
+
+    private Answers.@Nullable Tier tier(TopicPartition partition) {
+        MetadataImage image = node.image().get();
+        TopicImage topic = image.topics().topic(partition.topic());
+        TierPointer tier =
+                topic == null ? null : image.tiers().pointers(topic.id()).get(partition.partition());
+        return tier == null || !tier.hasRecords()
+                ? null
+                : new Answers.Tier(tier.startOffset(), tier.endOffset(), tier.bytes());
     }
 
     private Answers.@Nullable Replica local(TopicPartition partition) {
@@ -167,7 +179,7 @@ final class TopicAnswers {
         long highWatermark = replica.highWatermark();
         LogView log = replica.log().view();
         return new Answers.Replica(
-                log.logStartOffset(),
+                replica.logStartOffset(),
                 highWatermark,
                 log.logEndOffset(),
                 log.sizeInBytes(),

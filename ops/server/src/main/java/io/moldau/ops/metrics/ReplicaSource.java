@@ -132,7 +132,7 @@ final class ReplicaSource implements MetricSource {
         int index = partition.topicPartition().partition();
         var labels = Samples.labels(LogCatalog.LOG_SIZE, topic, Integer.toString(index));
         into.addLabelled(LogCatalog.LOG_SIZE, labels, log.sizeInBytes());
-        into.addLabelled(LogCatalog.LOG_START, labels, log.logStartOffset());
+        into.addLabelled(LogCatalog.LOG_START, labels, partition.logStartOffset());
         into.addLabelled(LogCatalog.LOG_END, labels, log.logEndOffset());
         into.addLabelled(LogCatalog.LOG_SEGMENTS, labels, partition.log().segmentCount());
         if (led == null) {
@@ -140,7 +140,7 @@ final class ReplicaSource implements MetricSource {
         }
         PartitionRegistration registration = led.registration();
         into.addLabelled(ReplicaCatalog.CURRENT_OFFSET, labels, partition.highWatermark());
-        into.addLabelled(ReplicaCatalog.OLDEST_OFFSET, labels, log.logStartOffset());
+        into.addLabelled(ReplicaCatalog.OLDEST_OFFSET, labels, partition.logStartOffset());
         into.addLabelled(
                 ReplicaCatalog.PARTITION_ISR, labels, registration.isr().size());
         into.addLabelled(

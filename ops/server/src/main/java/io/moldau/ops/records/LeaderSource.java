@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a partition that another node leads, which is asked for them as a consumer would.
+/// The records of a partition that is tiered or that another node leads. The leader is asked for them as a consumer
+/// would.
 public final class LeaderSource implements RecordSource {
 
     /// At least one batch comes, however large.
@@ -44,7 +45,7 @@ public final class LeaderSource implements RecordSource {
 
     private <T> T told(@Nullable T answer) {
         if (answer == null) {
-            throw new SourceException("the leader of " + partition + " does not respond");
+            throw new SourceException("the leader of " + partition + " does not respond, or cannot read its log");
         }
         return answer;
     }

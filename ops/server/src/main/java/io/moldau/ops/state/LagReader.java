@@ -46,6 +46,9 @@ final class LagReader {
     /// Bytes that one report reads to scan transactional batches.
     private static final int MOST_SCANNED_BYTES = 16 << 20;
 
+    /// Waits of one report for downloads from tiered storage.
+    private static final int MOST_WAITS = 4;
+
     private static final long UNKNOWN = -1;
 
     /// Where a group stands in a log.
@@ -80,6 +83,12 @@ final class LagReader {
         int lookups = MOST_LOOKUPS;
         int asked = MOST_ASKED;
         long bytes = MOST_SCANNED_BYTES;
+
+        int waits = MOST_WAITS;
+
+        boolean mayWait() {
+            return waits-- > 0;
+        }
 
         boolean take(boolean local) {
             return (local ? lookups-- : asked--) > 0;
@@ -148,7 +157,8 @@ final class LagReader {
         }
         // What retention has taken cannot be read any more: the oldest unread record is then the first that is left.
         long from = Math.max(offset.offset(), replica.logStartOffset());
-        boolean isHere = from < replica.log().view().logEndOffset();
+        boolean isHere =
+                from < replica.log().view().logEndOffset() && !replica.tier().isRemote(from);
         return new Behind(new Place(replica.topicId(), name, from), isHere ? replica : null, end);
     }
 
@@ -175,7 +185,7 @@ final class LagReader {
             return NOT_READ;
         }
         try {
-            LeaderReads.First first = first(behind, from);
+            LeaderReads.First first = first(behind, from, budget);
             if (first == null) {
                 return NOT_READ;
             }
@@ -203,7 +213,7 @@ final class LagReader {
         if (oldest >= behind.end()) {
             return new Unread(backlog.skipped(), UNKNOWN, validUpTo);
         }
-        LeaderReads.First unread = oldest == behind.place().offset() ? first : first(behind, oldest);
+        LeaderReads.First unread = oldest == behind.place().offset() ? first : first(behind, oldest, budget);
         return unread == null ? NOT_READ : new Unread(backlog.skipped(), unread.timestamp(), validUpTo);
     }
 
@@ -212,7 +222,7 @@ final class LagReader {
         int maxBytes = Backlog.WINDOW_BYTES - backlog.bytes();
         Partition replica = behind.replica();
         if (replica == null || backlog.next() >= replica.log().view().logEndOffset()) {
-            return leaders.lend(behind.place().partition(), backlog.next(), maxBytes, batches -> {
+            return leaders.lend(behind.place().partition(), backlog.next(), maxBytes, budget::mayWait, batches -> {
                 budget.bytes -= batches.remaining();
                 backlog.add(batches, behind.end());
             });
@@ -232,10 +242,10 @@ final class LagReader {
         }
     }
 
-    private LeaderReads.@Nullable First first(Behind behind, long offset) throws IOException {
+    private LeaderReads.@Nullable First first(Behind behind, long offset, Budget budget) throws IOException {
         Partition replica = behind.replica();
         if (replica == null || offset >= replica.log().view().logEndOffset()) {
-            return leaders.first(behind.place().partition(), offset);
+            return leaders.first(behind.place().partition(), offset, budget::mayWait);
         }
         if (!(replica.log().read(offset, 1, behind.end(), true) instanceof ReadOutcome.Slice(LogSlice slice))) {
             return null;

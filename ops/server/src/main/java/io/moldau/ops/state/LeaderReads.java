@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public final class LeaderReads {
 
     private static final int HEAP_PARTS_PER_COPY = 16;
     private static final int LEAST_COPY_BYTES = 2 << 20;
+
+    /// For a download from tiered storage; below the client's timeout.
+    private static final int DOWNLOAD_WAIT_MS = 500;
+
+    private static final int DOWNLOAD_WAITS = 6;
 
     private final NodeView node;
     private final PartitionClient client;
@@ -81,8 +87,8 @@ public final class LeaderReads {
 
     /// Null if the leader does not respond, or has none.
     @Nullable
-    First first(TopicPartition partition, long offset) {
-        Optional<First> first = fetch(partition, offset, 1, bytes -> {
+    First first(TopicPartition partition, long offset, BooleanSupplier mayWait) {
+        Optional<First> first = fetch(partition, offset, 1, mayWait, bytes -> {
             var batches = new RecordBatches(bytes);
             return batches.tryNext() == RecordBatches.Step.BATCH
                     ? Optional.of(new First(firstTimestamp(bytes, offset), Backlog.isTransactional(batches.batch())))
@@ -92,8 +98,9 @@ public final class LeaderReads {
     }
 
     /// Lends batches from the one that holds the offset on, without a copy; false if the leader does not respond.
-    boolean lend(TopicPartition partition, long offset, int maxBytes, Consumer<ByteBuffer> use) {
-        return fetch(partition, offset, maxBytes, batches -> {
+    boolean lend(
+            TopicPartition partition, long offset, int maxBytes, BooleanSupplier mayWait, Consumer<ByteBuffer> use) {
+        return fetch(partition, offset, maxBytes, mayWait, batches -> {
                     use.accept(batches);
                     return true;
                 })
@@ -105,7 +112,7 @@ public final class LeaderReads {
     ///
     /// @throws ApiException as [#requireCopyable]
     public @Nullable ByteBuffer batches(TopicPartition partition, long offset, int maxBytes) {
-        return fetch(partition, offset, maxBytes, batches -> {
+        return fetch(partition, offset, maxBytes, () -> true, batches -> {
             requireCopyable(partition, offset, batches.remaining());
             return ByteBuffer.allocate(batches.remaining()).put(batches).flip();
         });
@@ -124,10 +131,18 @@ public final class LeaderReads {
     }
 
     /// @param use is lent the batches in the response's buffer
-    private <T> @Nullable T fetch(TopicPartition partition, long offset, int maxBytes, Function<ByteBuffer, T> use) {
-        try (FetchResult fetched = FetchResult.await(client.fetch(partition, offset, maxBytes), BrokerCalls.WAIT_MS)) {
-            return fetched.error().isFailure() ? null : use.apply(fetched.batches());
+    /// @param mayWait asked before each wait for tiered storage
+    private <T> @Nullable T fetch(
+            TopicPartition partition, long offset, int maxBytes, BooleanSupplier mayWait, Function<ByteBuffer, T> use) {
+        for (int waits = 0; waits == 0 || (waits <= DOWNLOAD_WAITS && mayWait.getAsBoolean()); waits++) {
+            var fetch = client.fetch(partition, offset, maxBytes, waits == 0 ? 0 : DOWNLOAD_WAIT_MS);
+            try (FetchResult fetched = FetchResult.await(fetch, BrokerCalls.WAIT_MS)) {
+                if (!fetched.isPending(offset)) {
+                    return fetched.error().isFailure() ? null : use.apply(fetched.batches());
+                }
+            }
         }
+        return null;
     }
 
     private long firstTimestamp(ByteBuffer bytes, long offset) {

@@ -24,6 +24,19 @@ const PARTITION_COLUMNS = [
   { title: 'Size', number: true }, { title: 'Local segments', number: true }, { title: 'Actions' },
 ];
 
+const TIER_COLUMNS = [
+  { title: 'Partition', head: true, number: true }, { title: 'Start offset', number: true }, { title: 'End offset', number: true },
+  { title: 'Size', number: true }, { title: 'Not uploaded', number: true },
+];
+
+/** What the partitions have in tiered storage; null if none has anything. */
+function tierTable(name, partitions) {
+  const rows = partitions.filter(partition => partition.tier).map(({ partition, tier, endOffset }) => [
+    count(partition), count(tier.startOffset), count(tier.endOffset), sized(tier.sizeInBytes),
+    endOffset === null ? UNKNOWN : count(Math.max(0, Number(endOffset) - Number(tier.endOffset)))]);
+  return rows.length === 0 ? null : h('div', {}, h('h2', {}, 'Tiered storage'), table(`Tiered storage of ${name}`, TIER_COLUMNS, rows, { id: 'tier' }));
+}
+
 function place(...parts) {
   return '#/' + parts.map(encodeURIComponent).join('/');
 }
@@ -147,6 +160,7 @@ export function topic(root, page) {
             { 'aria-label': `Records of partition ${partition.partition}` })),
       ]), { id: 'partitions' }),
       h('p', { class: 'quiet' }, 'Offsets and size are the leader’s; the end offset is the high watermark. Segments are those of this node’s replica, if it has one.'),
+      tierTable(name, topic.partitions),
       from > 0 || topic.leftOff ? h('p', { class: 'controls' }, from > 0 ? step(0, 'First partitions') : null,
         topic.leftOff ? step(topic.partitions.at(-1).partition + 1, `Next of ${plural(topic.leftOff, 'more partition')}`) : null) : null);
     fill(readers, h('h2', { id: 'readers-heading' }, 'Groups'), table(`Groups that read ${name}`, READER_COLUMNS, topic.readers.map(reader => [
