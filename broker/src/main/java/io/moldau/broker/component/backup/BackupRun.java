@@ -135,6 +135,8 @@ public final class BackupRun {
     /// Continues the newest cut or checkpoint. See [BackupPruning] for the order.
     private void begin() throws StoreException {
         if (begun) {
+            // Attempts that fail quickly never reach their upkeep.
+            renewCheckpoint();
             return;
         }
         BackupStore store = context.store();
@@ -250,14 +252,14 @@ public final class BackupRun {
         if (!context.isInCharge()) {
             throw Steps.passing("Another broker has taken over the backup.");
         }
-        return report(false)
-                .thenCompose(_ -> cut.renew())
-                .thenCompose(_ -> steps.run(() -> {
-                    if (Math.abs(context.nowMs() - checkpointMs) >= CHECKPOINT_MS) {
-                        requireCheckpoint();
-                        writeCheckpoint();
-                    }
-                }));
+        return report(false).thenCompose(_ -> cut.renew()).thenCompose(_ -> steps.run(this::renewCheckpoint));
+    }
+
+    private void renewCheckpoint() throws StoreException {
+        if (Math.abs(context.nowMs() - checkpointMs) >= CHECKPOINT_MS) {
+            requireCheckpoint();
+            writeCheckpoint();
+        }
     }
 
     private CompletableFuture<BackupStatusResponse> report(boolean takingCut) {

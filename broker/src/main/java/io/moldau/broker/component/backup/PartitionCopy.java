@@ -138,6 +138,10 @@ final class PartitionCopy {
     }
 
     private void take(FetchResponseData response) {
+        // Over a client quota the leader returns no partition, and delays the next request.
+        if (response.throttleTimeMs() > 0 && response.responses().isEmpty()) {
+            return;
+        }
         var fetched = response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()

@@ -143,6 +143,19 @@ class MishapsBackupIT {
         assertThat(segment("restored", "small")).hasSameBinaryContentAs(segment("original", "small"));
     }
 
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void aDefaultQuotaSlowsABackupWithoutFailingIt() throws Exception {
+        Ran.command("topics", "create", "table", "--config", "cleanup.policy=compact", "-b", servers)
+                .succeeded();
+        for (int i = 0; i < 8; i++) {
+            produce("table", LARGE + i);
+        }
+        Ran.command("quotas", "set", "--default-client-id", "consumer_byte_rate=400000", "-b", servers)
+                .succeeded();
+        assertThat(cluster("create").succeeded()).doesNotContain("Last error");
+    }
+
     private Path store() {
         return folder.resolve("backups");
     }
@@ -173,7 +186,8 @@ class MishapsBackupIT {
                 Map.<String, Object>of("bootstrap.servers", servers, "enable.idempotence", false),
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-            producer.send(new ProducerRecord<>(topic, value)).get();
+            producer.send(new ProducerRecord<>(topic, new byte[] {(byte) bytes}, value))
+                    .get();
         }
     }
 
