@@ -35,7 +35,7 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.SHARE_STATE_NOT_WRITTEN, 1L),
             Map.entry(PlantedBug.COMPACTION_TAKES_NEWEST, 12L),
-            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 68L),
+            Map.entry(PlantedBug.MARKER_LOST_BY_COMPACTION, 87L),
             Map.entry(PlantedBug.EMPTY_LAST_LEADER_ELECTED, Operator.FIRST_SEED + 9),
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));

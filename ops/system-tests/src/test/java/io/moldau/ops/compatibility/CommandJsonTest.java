@@ -33,11 +33,13 @@ class CommandJsonTest {
     private String bootstrap = "";
 
     @Test
-    void noFieldDisappears(@TempDir Path data) throws Exception {
+    void noFieldDisappears(@TempDir Path data, @TempDir Path backups) throws Exception {
         try (var node = TestNode.start(
                 data,
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "moldau.backup.url",
+                "file:" + backups,
                 "super.users",
                 "User:ANONYMOUS",
                 "offsets.topic.num.partitions",
@@ -64,8 +66,18 @@ class CommandJsonTest {
             run(
                     "log dump",
                     "--records " + node.node().config().logDirs().getFirst().resolve("orders-0"));
+            ask("tier status", "orders");
+            ask("backup create", "");
+            ask("backup status", "");
             ask("topics delete", "orders");
+            ask("topics trash", "");
+            ask("topics undelete", "orders");
+            ask("topics delete", "orders");
+            ask("topics purge", "orders");
         }
+        run("backup list", "--url file:" + backups);
+        run("backup verify", "--url file:" + backups);
+        run("backup prune", "--keep-days 1 --url file:" + backups);
         run("quorum recover", "--data " + data + " --confirm");
         run("explain error", "NOT_ENOUGH_REPLICAS");
         run("check-config", "-o num.partitions=3");
