@@ -133,7 +133,8 @@ final class ChangeDescriber {
         TrashedTopic left = before.trash().topic(id);
         if (left != null) {
             String of = now == null ? "topic " + left.name() + " (" + id + ")" : "topic " + now.name();
-            return new Described(of, "in the trash as " + left.name(), partitions(now));
+            String next = after.trash().contains(id) ? "in the trash, with its time restarted" : partitions(now);
+            return new Described(of, "in the trash as " + left.name(), next);
         }
         String next = after.trash().contains(id) ? "in the trash" : partitions(now);
         return any == null ? null : new Described("topic " + any.name(), partitions(old), next);

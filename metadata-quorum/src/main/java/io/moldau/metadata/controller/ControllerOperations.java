@@ -144,7 +144,10 @@ public final class ControllerOperations {
                     AclOperation.DESCRIBE,
                     _ -> (image, _, _) -> ControllerResult.of(List.of(), ChangeBroker.describe(image))),
             operator(PermitStop.CALL, AclOperation.ALTER, StopRequests::new),
-            operator(AlterRecovery.CALL, AclOperation.ALTER, _ -> plain(new AlterRecovery()::plan)),
+            operator(
+                    AlterRecovery.CALL,
+                    AclOperation.ALTER,
+                    p -> plain(new AlterRecovery(p.time()::milliseconds)::plan)),
             operator(BackupCalls.STATUS, AclOperation.DESCRIBE, _ -> plain(BackupCalls::status)),
             operator(BackupCalls.CREATE, AclOperation.ALTER, _ -> plain(BackupCalls::create)),
             operator(RestoreCalls.START, AclOperation.ALTER, _ -> plain(RestoreCalls::start)),

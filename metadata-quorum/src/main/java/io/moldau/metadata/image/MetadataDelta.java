@@ -206,7 +206,12 @@ public final class MetadataDelta {
     }
 
     private void apply(TrashTopicRecord record) {
-        TopicImage topic = topics.remove(MetadataRecords.uuid(record.getTopicId()));
+        Uuid id = MetadataRecords.uuid(record.getTopicId());
+        if (trash.contains(id)) {
+            trash = trash.redated(id, record.getDeletedMs());
+            return;
+        }
+        TopicImage topic = topics.remove(id);
         var settings = TreePMap.from(configs.overrides(ConfigResource.topic(topic.name())));
         dropConfigs(topic.name());
         trash = trash.with(new TrashedTopic(topic, settings, record.getDeletedMs()));

@@ -79,6 +79,12 @@ public record TrashImage(HashPMap<Uuid, TrashedTopic> byId, FormerNames formerNa
         return new TrashImage(byId.plus(id, changed), formerNames);
     }
 
+    /// Its former name keeps the time of the deletion, which transactions and offsets are compared with.
+    TrashImage redated(Uuid id, long deletedMs) {
+        TrashedTopic old = existing(id);
+        return new TrashImage(byId.plus(id, new TrashedTopic(old.topic(), old.settings(), deletedMs)), formerNames);
+    }
+
     TrashImage undeleted(Uuid id) {
         return new TrashImage(byId.minus(id), formerNames);
     }

@@ -10,12 +10,14 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.image.MetadataPosition.Relation;
 import io.moldau.metadata.image.MetadataProvenance;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.AlterRecoveryResponse;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
@@ -35,6 +37,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class RecoveredMetadataTest {
+    private static final long FINISH_MS = 9_000_000;
     private static final Id TOPIC = MetadataRecords.id(new Uuid(7, 7));
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -59,6 +62,22 @@ class RecoveredMetadataTest {
                     .build()));
 
     private MetadataImage image = recover(source(Kind.CONTROLLER, lost));
+
+    @Test
+    void aTopicWhoseUndeleteMayBeLostGetsItsFullTimeInTheTrashAfterTheFinish() {
+        Uuid id = MetadataRecords.uuid(TOPIC);
+        image = recover(source(Kind.CONTROLLER, apply(lost, level(3), TrashedTopic.record(id, 5))));
+
+        assertThat(alter(true).getUnfinished()).isFalse();
+
+        assertThat(TrashPolicy.purge(image, 1_000, 0, Long.MAX_VALUE, FINISH_MS + 999)
+                        .records())
+                .isEmpty();
+        assertThat(TrashPolicy.purge(image, 1_000, 0, Long.MAX_VALUE, FINISH_MS + 1_000)
+                        .records())
+                .hasSize(1);
+        assertThat(image.trash().formerNames().of("t")).containsEntry(id, 5L);
+    }
 
     @Test
     void theNewestSourceHasTheHighestTermUnlessItLacksCommittedEntries() {
@@ -188,7 +207,7 @@ class RecoveredMetadataTest {
     }
 
     private AlterRecoveryResponse alter(boolean finish, Integer... without) {
-        var result = new AlterRecovery()
+        var result = new AlterRecovery(() -> FINISH_MS)
                 .plan(
                         image,
                         AlterRecoveryRequest.newBuilder()

@@ -10,8 +10,11 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataRecovery;
 import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.AlterRecoveryResponse;
+import io.moldau.metadata.record.MetadataRecord;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /// An operator lets a recovery of the quorum go on without brokers, or finishes it. The elections that this
 /// allows follow with the next heartbeats.
@@ -23,6 +26,12 @@ public final class AlterRecovery {
             AlterRecoveryRequest.getDefaultInstance(),
             AlterRecoveryResponse.getDefaultInstance());
 
+    private final LongSupplier wallClockMs;
+
+    public AlterRecovery(LongSupplier wallClockMs) {
+        this.wallClockMs = wallClockMs;
+    }
+
     public ControllerResult<AlterRecoveryResponse> plan(MetadataImage image, AlterRecoveryRequest request) {
         MetadataRecovery before = image.history().recovery();
         if (!before.unfinished()) {
@@ -33,11 +42,17 @@ public final class AlterRecovery {
         var delta = new MetadataDelta(image);
         delta.replay(after.toRecord());
         RecoveryProgress progress = RecoveryProgress.of(delta.current());
+        var records = new ArrayList<MetadataRecord>();
         if (request.getFinish() && progress.waitingPartitions() == 0) {
             after = after.finished();
+            // The lost quorum may have undeleted any of these topics, so none must be purged for its age now.
+            records.addAll(TrashPolicy.restartTimes(image, wallClockMs.getAsLong()));
+        }
+        if (!after.equals(before)) {
+            records.add(after.toRecord());
         }
         return ControllerResult.of(
-                after.equals(before) ? List.of() : List.of(after.toRecord()),
+                records,
                 AlterRecoveryResponse.newBuilder()
                         .setUnfinished(after.unfinished())
                         .setWaitingPartitions(progress.waitingPartitions())

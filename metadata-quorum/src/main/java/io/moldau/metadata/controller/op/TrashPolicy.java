@@ -65,6 +65,15 @@ public final class TrashPolicy {
                 .build());
     }
 
+    /// Dates every topic in the trash as deleted just now, a millisecond apart so that they keep their order.
+    static List<MetadataRecord> restartTimes(MetadataImage image, long nowMs) {
+        List<MetadataRecord> records = new ArrayList<>();
+        for (TrashedTopic trashed : image.trash().oldestFirst().reversed()) {
+            records.add(TrashedTopic.record(trashed.id(), nowMs - records.size()));
+        }
+        return records;
+    }
+
     public static boolean mayPurge(MetadataImage image) {
         return !image.trash().isEmpty() && !image.isRecoveryUnfinished();
     }

@@ -1,6 +1,7 @@
 package io.moldau.ops.recovery;
 
 import io.moldau.common.Uuid;
+import io.moldau.log.dir.TrashNames;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.ScramImage;
 import io.moldau.metadata.image.TopicImage;
@@ -59,9 +60,13 @@ public record RecoveryRisks(
         var unknown = new TreeSet<>(survivors.topicsOnDisk());
         unknown.removeIf(name -> image.topics().topic(name) != null);
         Set<Uuid> deleted = Set.copyOf(image.history().deletedTopics());
+        unknown.removeIf(name -> {
+            Uuid trashed = TrashNames.topicId(name);
+            return trashed != null && (image.hasLiveOrTrashed(trashed) || deleted.contains(trashed));
+        });
         for (RecoverySource source : survivors.sources()) {
             for (TopicImage topic : source.image().topics().topics()) {
-                if (image.topics().topic(topic.id()) == null && !deleted.contains(topic.id())) {
+                if (!image.hasLiveOrTrashed(topic.id()) && !deleted.contains(topic.id())) {
                     unknown.add(topic.name());
                 }
             }
@@ -91,6 +96,10 @@ public record RecoveryRisks(
         if (newest.uncommitted() > 0) {
             warnings.add(newest.name() + " ends with entries that are not known to be committed ("
                     + newest.uncommitted() + "). They take effect");
+        }
+        if (!newest.image().trash().isEmpty()) {
+            warnings.add("The trash is not empty, and a topic whose undelete is lost is in it again. Check"
+                    + " 'moldau topics trash' before --finish: its topics are purged moldau.topic.trash.ms later");
         }
         return warnings;
     }
