@@ -10,6 +10,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
 import io.moldau.metadata.controller.op.AlterRecovery;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
+import io.moldau.metadata.controller.op.TrashCalls;
 import io.moldau.metadata.controller.op.TrashPolicy;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataDelta;
@@ -22,6 +23,7 @@ import io.moldau.metadata.message.AlterRecoveryRequest;
 import io.moldau.metadata.message.AlterRecoveryResponse;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.message.UndeleteTopicRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ClusterRecord;
 import io.moldau.metadata.record.ConfigRecord;
@@ -172,6 +174,30 @@ class RecoveredMetadataTest {
         assertThat(alter(true).getUnfinished()).isFalse();
         assertThat(image.isRecoveryUnfinished()).isFalse();
         assertThat(alter(true).getUnfinished()).isFalse();
+    }
+
+    @Test
+    void theLongestLogOfATopicThatIsUndeletedAfterTheFinishLeads() {
+        image = recover(
+                source(Kind.CONTROLLER, apply(lost, level(3), TrashedTopic.record(MetadataRecords.uuid(TOPIC), 5))));
+        for (int broker = 0; broker < 3; broker++) {
+            image = apply(
+                    image, MetadataRecords.of(TestImages.broker(broker, false).toRecord()));
+        }
+        alter(true);
+        var request =
+                UndeleteTopicRequest.newBuilder().setTopicId(TOPIC).setName("t").build();
+        image = TestImages.apply(
+                image,
+                new TrashCalls(ControllerSettings.DEFAULTS)
+                        .undelete(image, request)
+                        .records());
+
+        report(0, 10);
+        report(1, 20);
+        assertThat(partition().hasLeader()).isFalse();
+        report(2, 30);
+        assertThat(partition().leader()).isEqualTo(2);
     }
 
     @Test

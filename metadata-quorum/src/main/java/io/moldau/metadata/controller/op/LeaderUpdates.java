@@ -8,6 +8,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.partition.LeaderElector;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
@@ -149,12 +150,20 @@ final class LeaderUpdates {
                     && seen.add(new PreviousRun.Replica(topic.id(), id))) {
                 PartitionRules topicRules = rules.of(topic.name());
                 new PartitionChange(partition, topic.id(), id, image.cluster()::isActive, topicRules)
-                        .mode(topicRules.mode())
+                        .mode(awaitsAllReports(image, topic, partition) ? LeaderElector.Mode.ONLINE : topicRules.mode())
                         .build()
                         .ifPresent(records::add);
             }
         }
         return records;
+    }
+
+    /// A topic that was in the trash during a quorum recovery comes back without an ISR. If all its replicas run, they
+    /// are about to report, and an unclean election would lose records for nothing.
+    private static boolean awaitsAllReports(MetadataImage image, TopicImage topic, PartitionRegistration partition) {
+        return !image.history().recovery().isNone()
+                && image.trash().formerNames().byId().containsKey(topic.id())
+                && partition.replicas().stream().allMatch(image.cluster()::isActive);
     }
 
     /// Log directories of a broker failed: what it had there is lost.
