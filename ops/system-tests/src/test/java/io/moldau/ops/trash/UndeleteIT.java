@@ -149,7 +149,10 @@ class UndeleteIT {
         }
         assertThat(read("held", 2)).containsExactly("committed", "after");
         assertThat(offsets("copiers")).isEqualTo(Map.of("held-0", 7L));
-        assertThat(admin.listTransactions().all().get()).hasSize(2);
+        // Kafka's client fails this call on a connection to a node that another test has restarted.
+        try (var fresh = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            assertThat(fresh.listTransactions().all().get()).hasSize(2);
+        }
     }
 
     @Test
