@@ -31,6 +31,7 @@
         <include>ops/peer-suites/*.txt</include>
         <include>ops/system-tests/src/test/resources/parity/*.txt</include>
         <include>docker/helm/moldau/values.yaml</include>
+        <include>docker/kubernetes/backup.yaml</include>
       </includes>
       <fileMode>0644</fileMode><directoryMode>0755</directoryMode>
     </fileSet>
