@@ -37,14 +37,15 @@ final class SettingRules {
     /// Part of a released API, and documented as without effect.
     private static final Set<String> UNREAD_COMPONENTS = Set.of("LogConfig.preallocate");
 
-    /// The controller does not see the keys' classes, and reads this one by its name.
-    private static final String READ_BY_NAME = "resource unclean.leader.election.enable";
+    /// The controller does not see the keys' classes, and reads these by their names.
+    private static final Set<String> READ_BY_NAME =
+            Set.of("resource unclean.leader.election.enable", "resource moldau.delete.protection");
 
     private SettingRules() {}
 
     @ArchTest
     static void everyUsedKeyIsRead(JavaClasses classes) throws IOException, IllegalAccessException {
-        Set<String> read = new HashSet<>(Set.of(READ_BY_NAME));
+        Set<String> read = new HashSet<>(READ_BY_NAME);
         for (JavaField field : keyFields(classes)) {
             if (field.getAccessesToSelf().stream().anyMatch(SettingRules::hasEffect)) {
                 var reflected = field.reflect();
