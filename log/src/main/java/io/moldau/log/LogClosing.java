@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,16 @@ final class LogClosing {
     /// @return what the directory should remember, null if there is nothing on disk
     @Nullable
     LogSummary close() {
+        return close(home::failed);
+    }
+
+    /// As [#close()] while the node runs on: a full disk fails only this call.
+    @Nullable
+    LogSummary closeUnlessFull() {
+        return close(home::unlessFull);
+    }
+
+    private @Nullable LogSummary close(Function<IOException, RuntimeException> failure) {
         saver.flush();
         content.lock();
         try {
@@ -55,7 +66,7 @@ final class LogClosing {
             content.countSegments();
             return summary;
         } catch (IOException e) {
-            throw home.failed(e);
+            throw failure.apply(e);
         } finally {
             content.unlock();
         }

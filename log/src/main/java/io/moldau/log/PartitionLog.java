@@ -695,6 +695,15 @@ public final class PartitionLog implements ScrubbedLog {
         }
     }
 
+    /// As [#close], but a full disk does not take the directory offline.
+    ///
+    /// @throws ApiException if the disk is full; the caller then calls [#abandon]
+    public @Nullable LogSummary closeUnlessFull() {
+        synchronized (content.startLock) {
+            return closing().closeUnlessFull();
+        }
+    }
+
     /// Lets go of the files without a word, as after a failure of the directory.
     public void abandon() {
         closing().abandon();

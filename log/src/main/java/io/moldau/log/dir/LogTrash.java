@@ -175,7 +175,7 @@ public final class LogTrash {
 
     private static @Nullable LogSummary close(PartitionLog log) {
         try {
-            return log.close();
+            return log.closeUnlessFull();
         } catch (ApiException e) {
             // Corrupt, or the disk is full. The journal has it as in doubt, so it is checked when it is next opened.
             LOG.warn("A log is renamed unchecked partition={} reason={}", log.topicPartition(), e.getMessage());
