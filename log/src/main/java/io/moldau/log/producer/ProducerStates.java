@@ -239,6 +239,11 @@ public final class ProducerStates {
         return ongoing.isEmpty() ? completed.lastOffset() + 1 : ongoing.firstKey();
     }
 
+    /// Whether a transaction that began below `offset` is open.
+    public boolean hasOpenTransactionBelow(long offset) {
+        return !ongoing.isEmpty() && ongoing.firstKey() < offset;
+    }
+
     /// The first offset of the earliest transaction that is open or ended behind the high watermark;
     /// [Long#MAX_VALUE] if there is none.
     public long firstUnstableOffset() {

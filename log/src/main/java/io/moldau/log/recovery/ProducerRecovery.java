@@ -115,11 +115,16 @@ public final class ProducerRecovery {
 
         private final long nowMs;
         private long nextFit;
+        private long nextOffset;
+
+        /// Where the last range of offsets ends that the states have not seen.
+        private long gapEnd;
 
         private Replay(ProducerStates states, long fromOffset, long rebuiltFrom, long nowMs) {
             this.nowMs = nowMs;
             this.states = states;
             this.fromOffset = fromOffset;
+            this.nextOffset = fromOffset;
             this.rebuiltFrom = rebuiltFrom;
         }
 
@@ -147,7 +152,12 @@ public final class ProducerRecovery {
 
         void note(LogSegment segment, RecordBatch batch) throws IOException {
             // The log start may lie within a batch, and its producer has a transaction open.
-            if (!batch.hasProducerId() || batch.lastOffset() < fromOffset) {
+            if (batch.lastOffset() < fromOffset) {
+                return;
+            }
+            skipTo(batch.baseOffset());
+            nextOffset = batch.lastOffset() + 1;
+            if (!batch.hasProducerId()) {
                 return;
             }
             try {
@@ -168,15 +178,38 @@ public final class ProducerRecovery {
             }
         }
 
+        private void skipTo(long offset) {
+            if (offset > nextOffset) {
+                gapEnd = offset;
+            }
+        }
+
+        /// A power loss can take the newer snapshots. The records after an older one may have been deleted since, or
+        /// compacted with their markers, and a transaction that ended there would stay open for ever.
+        private boolean isOutdated(long endOffset) {
+            skipTo(endOffset);
+            return !segments.isEmpty()
+                    && !states.isEmpty()
+                    && (fromOffset < segments.getFirst().baseOffset() || states.hasOpenTransactionBelow(gapEnd));
+        }
+
+        /// The segments alone are consistent: compaction removes a marker only after its transaction's records.
+        private ProducerStates fromSegmentsAlone() throws IOException {
+            var again = new Replay(new ProducerStates(), segments.getFirst().baseOffset(), Long.MAX_VALUE, nowMs);
+            again.read(segments, segments.getLast().sizeInBytes());
+            return again.states;
+        }
+
         /// The log ends here: snapshots that are of no use for it go.
         ProducerStates finish(long endOffset) throws IOException {
             for (long behindEnd : List.copyOf(snapshots.tailSet(endOffset, false))) {
                 delete(behindEnd);
             }
             removeStray();
-            memory.fitLoading(states, nowMs);
-            states.loadedAt(nowMs, memory.coarseNowMs());
-            return states;
+            ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone() : states;
+            memory.fitLoading(result, nowMs);
+            result.loadedAt(nowMs, memory.coarseNowMs());
+            return result;
         }
     }
 
