@@ -169,6 +169,11 @@ final class SegmentIndexer {
             rebuild = fitOf(new SparseIndex.Entry(indexes.times.lastKey(), indexes.times.lastValue()), scratch)
                     == Fit.OTHER;
         }
+        if (!rebuild && offset != Long.MAX_VALUE) {
+            // A torn write leaves zeros, which pass for a first entry and would outlast the entries that are in doubt.
+            var zero = indexes.times.floorEntry(0);
+            rebuild = zero != null && fitOf(zero, scratch) == Fit.OTHER;
+        }
         if (!rebuild && indexes.offsets.count() == 0 && segment.sizeInBytes() > REBUILD_ABOVE) {
             // Right, and slow for as long as the segment lives.
             rebuild = true;

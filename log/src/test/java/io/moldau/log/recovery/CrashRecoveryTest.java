@@ -20,6 +20,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,6 +88,27 @@ class CrashRecoveryTest {
                 .satisfies(p -> assertThat(p.lastSequence()).isEqualTo(batches * 20 - 1));
         long size = storage.size(SEGMENT);
         assertThat(storage.bytesRead() - before).isBetween(size * 9 / 10, size * 5 / 4);
+    }
+
+    @Test
+    void zerosOfATornTimeIndexAreNoEntry() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(3));
+        fixture.dirs().runMaintenance(time.milliseconds() + 10_000);
+        for (int i = 0; i < 300; i++) {
+            time.advanceMillis(10);
+            fixture.append(fixture.batch(3));
+        }
+        fixture.log().roll();
+        storage.killProcess();
+        Path index = DIRECTORY.resolve("topic-0/00000000000000000000.timeindex");
+        byte[] torn = storage.readAll(index);
+        Arrays.fill(torn, 0, 12, (byte) 0);
+        storage.overwrite(index, torn);
+
+        fixture.reopen().flush();
+
+        assertThat(ByteBuffer.wrap(storage.readAll(index)).getLong()).isPositive();
     }
 
     @Test
