@@ -125,7 +125,7 @@ final class LogClosing {
                 return null;
             }
             // Were the rename durable and this not, the next start would look for records that are gone.
-            announceDeletion();
+            home.prepare(home::beforeDeletion);
             doomed.close();
             var target = home.renameForDeletion(newName);
             if (target != null) {
@@ -156,14 +156,6 @@ final class LogClosing {
             }
         } finally {
             content.unlock();
-        }
-    }
-
-    private void announceDeletion() {
-        try {
-            home.beforeDeletion();
-        } catch (IOException e) {
-            throw home.unlessFull(e);
         }
     }
 }

@@ -140,6 +140,20 @@ final class LogHome {
         return DiskException.isFull(e) ? space().ranOut(e) : unlessOutOfDescriptors(e);
     }
 
+    interface Preparation {
+        void run() throws IOException;
+    }
+
+    /// Runs what precedes a change of the log's segments. The log is still whole if that fails, so a full disk fails
+    /// only the change.
+    void prepare(Preparation step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw unlessFull(e);
+        }
+    }
+
     /// As [#failed], for a step that can be repeated if it got no file descriptor.
     RuntimeException unlessOutOfDescriptors(IOException e) {
         return e instanceof OutOfDescriptorsException shortage ? shortage.asApiException() : failed(e);

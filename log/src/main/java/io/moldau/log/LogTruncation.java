@@ -131,13 +131,11 @@ final class LogTruncation {
         return below;
     }
 
-    private void beforeCut(long end) throws IOException {
-        try {
+    private void beforeCut(long end) {
+        home.prepare(() -> {
             home.beforeChange();
             home.beforeTruncation(end);
-        } catch (IOException e) {
-            throw home.unlessFull(e);
-        }
+        });
     }
 
     private void cut(long end) throws IOException {
@@ -188,7 +186,7 @@ final class LogTruncation {
             beforeCut(offset);
             if (producerSnapshot.length > 0) {
                 // Durable first: after a crash the empty log must not lack its open transactions.
-                environment.storage().replace(home.snapshot(offset), producerSnapshot, true);
+                home.prepare(() -> environment.storage().replace(home.snapshot(offset), producerSnapshot, true));
             }
             startAgain(offset, producerSnapshot);
         } catch (IOException e) {
@@ -206,11 +204,7 @@ final class LogTruncation {
         boolean noteAfter = offset < content.state().view().localLogStartOffset()
                 && home.space().level() == SpaceLevel.AMPLE;
         if (!noteAfter) {
-            try {
-                home.logStartAdvanced(offset);
-            } catch (IOException e) {
-                throw home.unlessFull(e);
-            }
+            home.prepare(() -> home.logStartAdvanced(offset));
         }
         content.countTruncation();
         flush.cut(offset);

@@ -138,8 +138,10 @@ final class SegmentReplacement {
                 if (first < 0 || first + old.size() >= state.segments().length) {
                     return false;
                 }
-                home.beforeChange();
-                home.beforeReplacement();
+                home.prepare(() -> {
+                    home.beforeChange();
+                    home.beforeReplacement();
+                });
                 exchangeFiles(old, cleaned);
                 var after = new ArrayList<>(List.of(state.segments()));
                 after.subList(first, first + old.size()).clear();

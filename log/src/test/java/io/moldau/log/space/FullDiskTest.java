@@ -13,6 +13,8 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.clean.CleanerConfig;
+import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
@@ -68,6 +70,29 @@ class FullDiskTest {
         assertThat(space.state().reserveHeld()).isTrue();
         assertThat(fixture.append(fixture.batch(5))).isInstanceOf(AppendOutcome.Appended.class);
         assertThat(fixture.dirs().directories()).allMatch(LogDirState.Online.class::isInstance);
+    }
+
+    @Test
+    void aCompactionThatFillsTheDiskAtAnyByteLeavesTheDirectoryOnline() {
+        var compact = LogConfig.DEFAULTS.toBuilder().compact(true).delete(false).build();
+        boolean compacted = false;
+        for (int free = 0; !compacted; free++) {
+            var storage = new SimulatedStorage(time, new Random(1));
+            var fixture = new LogFixture(storage, DIRECTORY, time).config(compact);
+            storage.capacity(100_000);
+            fixture.append(fixture.batch(2));
+            fixture.append(fixture.batch(2));
+            fixture.log().roll();
+            fixture.log().setHighWatermark(4);
+            storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY) + free);
+
+            fixture.dirs().cleaner().cleanNext(new CleanerConfig(1 << 10, 0.9, 1 << 10), CleaningPace.UNBOUNDED);
+
+            assertThat(fixture.dirs().directories())
+                    .as("%d bytes free", free)
+                    .allMatch(LogDirState.Online.class::isInstance);
+            compacted = LogFixture.records(fixture.log()).size() == 2;
+        }
     }
 
     /// A quota, or no more inodes: what the disk says of its free space does not count until it takes something.
