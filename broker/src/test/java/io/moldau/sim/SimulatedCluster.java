@@ -324,6 +324,7 @@ final class SimulatedCluster {
         log.note(null, "trouble ends", "");
         producers.forEach(SimulatedProducer::stopMakingRecords);
         members.forEach(SimulatedMember::calmDown);
+        shareConsumers.forEach(SimulatedShareConsumer::calmDown);
         for (int i = 0; i < transactors.size(); i++) {
             transactors.get(i).calmDown(i % 2 > 0);
         }

@@ -39,6 +39,7 @@ final class SimulatedShareConsumer extends SimulatedClient {
     private final Map<Integer, Session> sessions = new HashMap<>();
     private List<TopicIdPartition> assigned = List.of();
     private int memberEpoch;
+    private boolean calm;
 
     SimulatedShareConsumer(SimulatedCluster cluster, int number, List<TopicIdPartition> partitions) {
         super(cluster, "share-" + number, 600 + number);
@@ -50,6 +51,11 @@ final class SimulatedShareConsumer extends SimulatedClient {
     void start() {
         later(1, "heartbeat", this::heartbeat);
         later(1, "share fetch", this::fetch);
+    }
+
+    /// With its pauses a member is slower than the producers, and a fetch returns one small segment.
+    void calmDown() {
+        calm = true;
     }
 
     /// What the group has still to do, null if nothing.
@@ -149,7 +155,8 @@ final class SimulatedShareConsumer extends SimulatedClient {
                         sessions.remove(broker);
                         failed(error);
                     }
-                    later(20 + random().nextInt(150), "share fetch", this::fetch);
+                    boolean hurries = calm && error == Errors.NONE;
+                    later(hurries ? 5 : 20 + random().nextInt(150), "share fetch", this::fetch);
                 });
     }
 
