@@ -190,9 +190,12 @@ public final class S3Store implements ObjectStore {
             request.continuationToken(token).maxKeys(limit - entries.size());
             var page = send("list", prefix, () -> s3.listObjectsV2(request.build()));
             for (S3Object object : page.contents()) {
-                String key = object.key().startsWith(root) ? object.key().substring(root.length()) : "";
+                String key = keyOf(object.key(), prefix);
                 // Consoles add entries for folders.
                 if (ObjectKeys.isValid(key) && entries.size() < limit) {
+                    if (object.size() == null || object.lastModified() == null) {
+                        throw malformedListing(prefix);
+                    }
                     entries.add(
                             new Entry(key, object.size(), object.lastModified().toEpochMilli()));
                 }
@@ -207,6 +210,21 @@ public final class S3Store implements ObjectStore {
             token = page.nextContinuationToken();
         }
         return entries;
+    }
+
+    /// Empty for an entry outside the prefix, which no caller may take for its own.
+    private String keyOf(String name, String prefix) throws StoreException {
+        if (name == null) {
+            throw malformedListing(prefix);
+        }
+        return name.startsWith(root + prefix) ? name.substring(root.length()) : "";
+    }
+
+    private StoreException malformedListing(String prefix) {
+        return new StoreException(
+                Kind.UNAVAILABLE,
+                "The listing of '" + prefix + "' in " + location() + " has an entry without a key, size or date."
+                        + " Check the server and its proxies.");
     }
 
     private StoreException stuckListing(String prefix) {
@@ -252,7 +270,7 @@ public final class S3Store implements ObjectStore {
             var current = request;
             var page = send("list uploads under", prefix, () -> s3.listMultipartUploads(current));
             for (MultipartUpload upload : page.uploads()) {
-                String key = upload.key().startsWith(names) ? upload.key().substring(root.length()) : "";
+                String key = keyOf(upload.key(), prefix);
                 if (ObjectKeys.isValid(key) && keys.test(key)) {
                     abort(key, upload.uploadId());
                     aborted++;

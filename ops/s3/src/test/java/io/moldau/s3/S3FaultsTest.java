@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What S3's documentation allows and a healthy server never does, from a scripted one on loopback.
 @SuppressWarnings("NullAway.Init") // Each test starts with serve().
@@ -142,6 +143,13 @@ class S3FaultsTest {
 
         assertThat(store.list("", "", 10)).extracting(ObjectStore.Entry::key).containsExactly("a");
         assertThat(requests.getLast()).contains("continuation-token=next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<Size>1</Size>", "<Key>a</Key>", "<Key>a</Key><Size>1</Size>"})
+    void anIncompleteEntryFailsTheListing(String fields) throws Exception {
+        serve(respond(200, "<ListBucketResult><Contents>" + fields + "</Contents></ListBucketResult>"));
+        assertThat(kindOf(() -> store.list("", "", 10))).isEqualTo(Kind.UNAVAILABLE);
     }
 
     @Test
