@@ -65,9 +65,7 @@ public record BackupPruning(BackupStore store, String source) {
         pages.keys().forEach(unused::remove);
 
         List<String> keys = List.copyOf(unused.keySet());
-        for (int from = 0; from < keys.size(); from += ObjectStore.MAX_KEYS) {
-            objects.delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.MAX_KEYS)));
-        }
+        objects.delete(keys);
         if (!unfinished.isEmpty()) {
             objects.abortUploads(BackupStore.DATA + own, unfinished::contains);
         }

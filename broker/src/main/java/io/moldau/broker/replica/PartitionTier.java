@@ -8,7 +8,6 @@ import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.protocol.BufferRecords;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -54,20 +53,8 @@ public record PartitionTier(Partition partition) {
                 found == null
                         ? RecordParts.EMPTY
                         : new RecordParts(
-                                List.of(copied(found.records())),
-                                found.records().sizeInBytes()),
+                                List.of(found.records()), found.records().sizeInBytes()),
                 onlyCommitted ? aborted : null);
-    }
-
-    /// A response must not keep a chunk on the heap that the cache has evicted. The socket needs this copy anyway.
-    private BufferRecords copied(BufferRecords records) {
-        MemorySource.Block block = partition.services.tails().memory().allocate(records.sizeInBytes());
-        try {
-            block.buffer().put(records.buffer());
-            return block.slice(0, records.sizeInBytes());
-        } finally {
-            block.release();
-        }
     }
 
     /// Whether the follower must start again at the tier's end: it needs records that are only there, or its last epoch

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 public interface RemoteLog {
-    /// Batches from the one that holds an offset on, and the aborted transactions among them.
+    /// Batches from the one that holds an offset on, and the aborted transactions among them. The caller releases them.
     record Batches(BufferRecords records, List<AbortedTransaction> aborted) {}
 
     /// Never waits.

@@ -68,10 +68,30 @@ public final class Pieces {
 
     /// Downloads a chunk to the position of `target`, which moves past it, and verifies it.
     public static void read(ObjectStore store, String name, Chunk chunk, ByteBuffer target) throws StoreException {
-        ByteBuffer bytes = target.slice(target.position(), chunk.size());
-        store.get(recordsKey(name), chunk.position(), bytes);
+        read(store, name, List.of(chunk), target);
+    }
+
+    /// The same for consecutive chunks, in one request.
+    public static void read(ObjectStore store, String name, List<Chunk> chunks, ByteBuffer target)
+            throws StoreException {
+        long first = chunks.getFirst().position();
+        ByteBuffer bytes = target.slice(target.position(), sizeOf(chunks));
+        store.get(recordsKey(name), first, bytes);
+        for (Chunk chunk : chunks) {
+            verify(store, name, chunk, bytes.slice((int) (chunk.position() - first), chunk.size()));
+        }
+        target.position(target.position() + bytes.limit());
+    }
+
+    /// The bytes of consecutive chunks.
+    public static int sizeOf(List<Chunk> chunks) {
+        Chunk last = chunks.getLast();
+        return Math.toIntExact(last.position() + last.size() - chunks.getFirst().position());
+    }
+
+    private static void verify(ObjectStore store, String name, Chunk chunk, ByteBuffer bytes) throws StoreException {
         var crc = new CRC32C();
-        crc.update(bytes.flip());
+        crc.update(bytes);
         if ((int) crc.getValue() != chunk.crc()) {
             throw StoreException.corrupt(
                     store,
@@ -79,6 +99,5 @@ public final class Pieces {
                     "the chunk at byte " + chunk.position() + ", with offsets " + chunk.firstOffset() + " to "
                             + (chunk.endOffset() - 1) + ", has a wrong checksum");
         }
-        target.position(target.position() + chunk.size());
     }
 }

@@ -24,7 +24,10 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
 
     /// Reads and verifies the segment at `index` from the batch that holds `offset` on. The segment must end at or
     /// below the last stable offset, so that all its transactions are decided.
-    public static SegmentPiece of(SegmentSet log, int index, long offset, int chunkBytes, Previous previous)
+    ///
+    /// @param beforeRead runs before each block of records is read, now and during the upload
+    public static SegmentPiece of(
+            SegmentSet log, int index, long offset, int chunkBytes, Previous previous, Runnable beforeRead)
             throws IOException, StoreException {
         LogSegment segment = log.segments().get(index);
         int size = log.sizeOf(index);
@@ -38,6 +41,7 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
 
             @Override
             public void read(long position, ByteBuffer target) throws IOException {
+                beforeRead.run();
                 int wanted = target.remaining();
                 if (segment.file().read(target, start + position) < wanted) {
                     throw new EOFException("'" + segment.path() + "' was truncated during its upload");

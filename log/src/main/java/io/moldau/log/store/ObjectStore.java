@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /// even later. A successful one is durable, and visible to all later reads and listings.
 public interface ObjectStore extends AutoCloseable {
 
-    /// The most keys in one page or one deletion, as in S3.
+    /// The most keys in one page, as in S3.
     int MAX_KEYS = 1000;
 
     /// One entry of a listing.
@@ -36,7 +36,7 @@ public interface ObjectStore extends AutoCloseable {
     /// @param limit at most [#MAX_KEYS]
     List<Entry> list(String prefix, String after, int limit) throws StoreException;
 
-    /// Deletes objects; a missing one is no error. After a failure any of them may be gone.
+    /// Deletes any number of objects; a missing one is no error. After a failure any of them may be gone.
     void delete(List<String> keys) throws StoreException;
 
     /// Discards unfinished uploads, which take space and appear in no listing. A running upload of such a key fails.

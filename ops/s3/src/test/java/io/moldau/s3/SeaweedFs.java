@@ -113,6 +113,18 @@ public final class SeaweedFs implements AutoCloseable {
                 "moldau.store.secret.access.key", SECRET);
     }
 
+    /// Gives all its threads the lowest priority. Linux only.
+    public void lowerPriority() throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("renice", "-n", "19", "-p"));
+        try (var threads = Files.list(Path.of("/proc", Long.toString(pid()), "task"))) {
+            threads.forEach(thread -> command.add(thread.getFileName().toString()));
+        }
+        Process renice = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        assertThat(renice.waitFor()).as("the status of renice").isZero();
+    }
+
     public long pid() {
         return process.pid();
     }

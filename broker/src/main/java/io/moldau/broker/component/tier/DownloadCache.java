@@ -10,21 +10,24 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Manifests, indexes and chunks in memory, each downloaded once for all readers. Thread-safe.
+/// Manifests, indexes and records in memory, each downloaded once for all readers. Thread-safe.
 ///
-/// A read needs all three at once. So that more readers than chunks fit do not undo each other's downloads, a chunk
+/// A read needs all three at once. So that more readers than spans fit do not undo each other's downloads, a span
 /// stays until it has been read, and manifests and indexes keep up to half of the share. The other readers wait.
 final class DownloadCache {
 
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// How long a chunk is kept for a reader that may have gone.
+    /// How long a span is kept for a reader that may have gone.
     private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int MAX_DOWNLOADS = 256;
@@ -34,17 +37,32 @@ final class DownloadCache {
         T run() throws StoreException;
     }
 
+    /// Downloads records to the beginning of an array.
+    interface Fill {
+        void into(byte[] bytes) throws StoreException;
+    }
+
     private static final class Entry {
-        private final boolean chunk;
+        private final int capacity;
         private final Set<Runnable> waiting = new LinkedHashSet<>();
         private @Nullable Object value;
         private @Nullable String failure;
         private long loadedNanos;
         private long bytes;
 
-        Entry(long chunkBytes) {
-            chunk = chunkBytes > 0;
-            bytes = ENTRY_BYTES + chunkBytes;
+        /// The array of an evicted span, for this download.
+        private byte @Nullable [] recycled;
+
+        private int copying;
+
+        /// @param capacity 0 for a manifest or an index
+        Entry(int capacity) {
+            this.capacity = capacity;
+            bytes = ENTRY_BYTES + (long) capacity;
+        }
+
+        boolean isSpan() {
+            return capacity > 0;
         }
     }
 
@@ -55,13 +73,13 @@ final class DownloadCache {
     // An entry is in one of these. The last two are in the order of use; failures count as descriptions.
     private final Map<String, Entry> loading = new HashMap<>();
     private final LinkedHashMap<String, Entry> unread = new LinkedHashMap<>();
-    private final LinkedHashMap<String, Entry> chunks = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<String, Entry> spans = new LinkedHashMap<>(16, 0.75f, true);
     private final LinkedHashMap<String, Entry> descriptions = new LinkedHashMap<>(16, 0.75f, true);
 
     /// At most one for each partition.
     private final Set<Runnable> refused = new LinkedHashSet<>();
 
-    /// Of the chunks that are loading or unread.
+    /// Of the spans that are loading or unread.
     private long heldBytes;
 
     private long descriptionBytes;
@@ -72,40 +90,76 @@ final class DownloadCache {
         this.time = time;
     }
 
-    /// Never waits. A download outlives the fetch that began it.
+    /// A manifest or an index. Never waits. A download outlives the fetch that began it.
     ///
     /// @param reader runs when another call may succeed; null for a prefetch, which reports no failure
-    /// @param chunkBytes 0 for a manifest or an index
     /// @return null while it is downloaded
     @SuppressWarnings("unchecked") // The suffix of a key decides the type.
-    <T> @Nullable T get(
-            String key, @Nullable Runnable reader, long chunkBytes, ToLongFunction<T> size, Download<T> download) {
+    <T> @Nullable T get(String key, @Nullable Runnable reader, ToLongFunction<T> size, Download<T> download) {
+        Entry entry = find(key, reader, 0, it -> load(key, it, size, download));
+        return entry == null ? null : (T) entry.value;
+    }
+
+    /// Records, as [#get].
+    ///
+    /// @param capacity of the array. Equal ones are recycled, or a replay would cause full collections
+    /// @param copy must keep no reference to the array
+    <R> @Nullable R read(String key, Runnable reader, int capacity, Fill fill, Function<byte[], @Nullable R> copy) {
+        Entry entry = find(key, reader, capacity, it -> loadSpan(key, it, fill));
+        if (entry == null) {
+            return null;
+        }
+        try {
+            return copy.apply((byte[]) Objects.requireNonNull(entry.value));
+        } finally {
+            synchronized (this) {
+                entry.copying--;
+            }
+        }
+    }
+
+    void prefetch(String key, int capacity, Fill fill) {
+        var _ = find(key, null, capacity, it -> loadSpan(key, it, fill));
+    }
+
+    /// A reader has reached the end of a span, which may be evicted from now on.
+    void release(String key) {
         Runnable next = null;
-        T value = null;
         synchronized (this) {
-            Entry entry = loaded(key);
-            if (entry == null) {
-                next = request(key, reader, chunkBytes, size, download);
-            } else if (entry.failure != null && reader != null) {
-                throw new ApiException(Errors.KAFKA_STORAGE_ERROR, entry.failure);
-            } else {
-                value = (T) entry.value;
-                if (reader != null && unread.remove(key) != null) {
-                    letGo(key, entry);
-                    next = takeRefused();
-                }
+            Entry entry = unread.remove(key);
+            if (entry != null) {
+                letGo(key, entry);
+                next = takeRefused();
             }
         }
         if (next != null) {
             threads.execute(next);
         }
-        return value;
+    }
+
+    private @Nullable Entry find(String key, @Nullable Runnable reader, int capacity, Consumer<Entry> load) {
+        Entry started;
+        synchronized (this) {
+            Entry entry = loaded(key);
+            if (entry != null) {
+                if (entry.failure != null && reader != null) {
+                    throw new ApiException(Errors.KAFKA_STORAGE_ERROR, entry.failure);
+                }
+                entry.copying += entry.isSpan() && reader != null ? 1 : 0;
+                return entry;
+            }
+            started = request(key, reader, capacity);
+        }
+        if (started != null) {
+            threads.execute(() -> load.accept(started));
+        }
+        return null;
     }
 
     private @Nullable Entry loaded(String key) {
         Entry entry = descriptions.get(key);
         if (entry == null) {
-            return unread.containsKey(key) ? unread.get(key) : chunks.get(key);
+            return unread.containsKey(key) ? unread.get(key) : spans.get(key);
         }
         if (entry.failure != null && time.nanoseconds() - entry.loadedNanos >= FAILURE_NANOS) {
             descriptions.remove(key);
@@ -116,11 +170,10 @@ final class DownloadCache {
         return entry;
     }
 
-    /// @return the download, if one is to start
-    private <T> @Nullable Runnable request(
-            String key, @Nullable Runnable reader, long chunkBytes, ToLongFunction<T> size, Download<T> download) {
+    /// @return the entry, if its download is to start
+    private @Nullable Entry request(String key, @Nullable Runnable reader, int capacity) {
         Entry running = loading.get(key);
-        Entry entry = running == null ? new Entry(chunkBytes) : running;
+        Entry entry = running == null ? new Entry(capacity) : running;
         if (running == null && !admit(entry, reader == null)) {
             if (reader != null) {
                 memory.countRefusal();
@@ -131,7 +184,7 @@ final class DownloadCache {
         if (reader != null) {
             entry.waiting.add(reader);
         }
-        return loading.put(key, entry) == null ? () -> load(key, entry, size, download) : null;
+        return loading.put(key, entry) == null ? entry : null;
     }
 
     /// Prefetches get half of the share only, so that they do not delay what a reader waits for.
@@ -144,35 +197,39 @@ final class DownloadCache {
         if (loading.size() >= MAX_DOWNLOADS || (prefetch && heldBytes + entry.bytes > memory.limit() / 2)) {
             return false;
         }
-        evictFor(entry.bytes);
-        // One chunk of any size is admitted, or its reader would wait for ever.
-        if (entry.chunk && heldBytes > 0 && !memory.fits(entry.bytes)) {
+        entry.recycled = evictFor(entry.bytes, entry.capacity);
+        // One span of any size is admitted, or its reader would wait for ever.
+        if (entry.isSpan() && heldBytes > 0 && !memory.fits(entry.bytes)) {
             return false;
         }
         memory.reserve(entry.bytes);
-        heldBytes += entry.chunk ? entry.bytes : 0;
+        heldBytes += entry.isSpan() ? entry.bytes : 0;
         return true;
     }
 
-    private void letGo(String key, Entry chunk) {
-        heldBytes -= chunk.bytes;
-        chunks.put(key, chunk);
+    private void letGo(String key, Entry span) {
+        heldBytes -= span.bytes;
+        spans.put(key, span);
     }
 
-    private void evictFor(long bytes) {
+    /// @return an evicted array of that capacity that nobody reads, if there is one
+    private byte @Nullable [] evictFor(long bytes, int capacity) {
+        byte[] free = null;
         while (!memory.fits(bytes)) {
             Entry evicted;
             if (descriptionBytes > memory.limit() / 2 && descriptions.size() > 2) {
                 evicted = descriptions.pollFirstEntry().getValue();
                 descriptionBytes -= evicted.bytes;
-            } else if (!chunks.isEmpty()) {
-                evicted = chunks.pollFirstEntry().getValue();
+            } else if (!spans.isEmpty()) {
+                evicted = spans.pollFirstEntry().getValue();
+                free = evicted.capacity == capacity && evicted.copying == 0 ? (byte[]) evicted.value : free;
             } else {
-                return;
+                break;
             }
             memory.release(evicted.bytes);
             memory.countEvictions(1);
         }
+        return free;
     }
 
     private @Nullable Runnable takeRefused() {
@@ -182,6 +239,15 @@ final class DownloadCache {
         List<Runnable> readers = List.copyOf(refused);
         refused.clear();
         return () -> readers.forEach(Runnable::run);
+    }
+
+    private void loadSpan(String key, Entry entry, Fill fill) {
+        load(key, entry, (byte[] it) -> it.length, () -> {
+            byte[] bytes = entry.recycled == null ? new byte[entry.capacity] : entry.recycled;
+            entry.recycled = null;
+            fill.into(bytes);
+            return bytes;
+        });
     }
 
     private <T> void load(String key, Entry entry, ToLongFunction<T> size, Download<T> download) {
@@ -197,16 +263,16 @@ final class DownloadCache {
                 entry.failure = value == null ? failure : null;
                 entry.loadedNanos = time.nanoseconds();
                 loading.remove(key);
-                if (entry.chunk && value != null) {
+                if (entry.isSpan() && value != null) {
                     unread.put(key, entry);
                 } else {
                     long bytes = ENTRY_BYTES + (value == null ? 0 : size.applyAsLong(value));
-                    heldBytes -= entry.chunk ? entry.bytes : 0;
+                    heldBytes -= entry.isSpan() ? entry.bytes : 0;
                     memory.reserve(bytes - entry.bytes);
                     entry.bytes = bytes;
                     descriptionBytes += bytes;
                     descriptions.put(key, entry);
-                    evictFor(0);
+                    var _ = evictFor(0, 0);
                     entry.waiting.addAll(refused);
                     refused.clear();
                 }

@@ -35,6 +35,7 @@ public final class TierComponent implements Component {
         partitions.readTierFrom(new TierReader(
                 tiers,
                 node.platform().memory().share(MemoryUse.TIER_CACHE),
+                node.platform().buffers(),
                 node.tasks().pool("tier-read", node.config().get(TieredStorageKeys.READER_THREADS)),
                 node.time()));
         this.task = new TierTask(node, tiers, partitions);

@@ -9,7 +9,6 @@ import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.segment.SegmentSet;
-import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// objects. Owned by [TierTask].
 final class TierLeader {
     private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
-    private static final int CHUNK_BYTES = 1 << 20;
+    static final int CHUNK_BYTES = 1 << 20;
 
     private final NodeContext node;
     private final TierStore tiers;
@@ -169,7 +168,10 @@ final class TierLeader {
                 && index < last
                 && log.endOf(index) <= log.lastStableOffset()
                 && quota.waitNanos() == 0) {
-            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier));
+            // Checksums would keep a processor for whole time slices. The upload yields it to requests, unless it has
+            // fallen behind.
+            Runnable beforeRead = index + 1 == last ? Thread::yield : () -> {};
+            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
             String name = freshName(tier, image);
             quota.charge(piece.index().size());
             Pieces.put(tiers.objects(), tiers.prefix(partition) + name, piece.records(), piece.index());
@@ -286,8 +288,8 @@ final class TierLeader {
             });
             tiers.objects().abortUploads(prefix, orphan);
         }
-        for (int i = 0; i < keys.size(); i += ObjectStore.MAX_KEYS) {
-            tiers.objects().delete(keys.subList(i, Math.min(keys.size(), i + ObjectStore.MAX_KEYS)));
+        if (!keys.isEmpty()) {
+            tiers.objects().delete(keys);
         }
         deleted.addAll(due);
         if (sweeps) {

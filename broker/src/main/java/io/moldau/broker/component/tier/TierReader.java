@@ -1,5 +1,6 @@
 package io.moldau.broker.component.tier;
 
+import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionTier;
 import io.moldau.broker.replica.RemoteLog;
@@ -16,12 +17,13 @@ import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
-import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -31,18 +33,27 @@ import org.slf4j.LoggerFactory;
 /// Reads uploaded records. Thread-safe.
 public final class TierReader implements RemoteLog {
     private static final Logger LOG = LoggerFactory.getLogger(TierReader.class);
-    private static final int PREFETCHED_CHUNKS = 4;
+    private static final int PREFETCHED_SPANS = 2;
+
+    /// A store's cost is mostly for each request, so smaller ones read slower.
+    private static final int MAX_SPAN_BYTES = 4 << 20;
+
+    private static final int MIN_CACHED_SPANS = 12;
 
     private final TierStore tiers;
     private final ObjectStore store;
     private final Executor threads;
     private final DownloadCache cache;
+    private final MemorySource buffers;
+    private final int spanBytes;
 
-    public TierReader(TierStore tiers, MemoryShare memory, Executor threads, Time time) {
+    public TierReader(TierStore tiers, MemoryShare memory, MemorySource buffers, Executor threads, Time time) {
+        this.buffers = buffers;
         this.tiers = tiers;
         this.store = tiers.objects();
         this.threads = threads;
         this.cache = new DownloadCache(memory, threads, time);
+        this.spanBytes = Math.clamp(memory.limit() / MIN_CACHED_SPANS, 1, MAX_SPAN_BYTES);
     }
 
     @Override
@@ -56,7 +67,6 @@ public final class TierReader implements RemoteLog {
         TierManifest manifest = cache.get(
                 prefix + tier.manifest(),
                 reader,
-                0,
                 TierManifest::heapBytes,
                 logged(() -> TierManifest.of(store, prefix, tier)));
         if (manifest == null) {
@@ -70,8 +80,18 @@ public final class TierReader implements RemoteLog {
             }
             int number = index.chunkFor(offset);
             if (number < index.chunks().size()) {
-                byte[] bytes = chunk(name, index.chunks().get(number), reader);
-                int beyond = prefetch(name, index, number + 1, PREFETCHED_CHUNKS);
+                Chunk chunk = index.chunks().get(number);
+                ChunkSpan span = ChunkSpan.around(index, number, spanBytes);
+                Batches found = cache.read(
+                        span.key(name),
+                        reader,
+                        capacity(span),
+                        fill(name, span),
+                        bytes -> batches(span.slice(bytes, chunk), index, offset, maxBytes, atLeastOne));
+                if (found != null && number == span.end() - 1) {
+                    cache.release(span.key(name));
+                }
+                int beyond = prefetch(name, index, span.end(), PREFETCHED_SPANS);
                 if (beyond > 0 && i + 1 < manifest.pieces().size()) {
                     String next = prefix + manifest.pieces().get(i + 1).name();
                     PieceIndex nextIndex = index(next, null);
@@ -79,7 +99,7 @@ public final class TierReader implements RemoteLog {
                         prefetch(next, nextIndex, 0, beyond);
                     }
                 }
-                return bytes == null ? null : batches(bytes, index, offset, maxBytes, atLeastOne);
+                return found;
             }
         }
         throw new ApiException(
@@ -100,18 +120,21 @@ public final class TierReader implements RemoteLog {
         return threads;
     }
 
-    /// @return how many of the chunks lie beyond the piece
+    /// @return how many of the spans lie beyond the piece
     private int prefetch(String name, PieceIndex index, int from, int count) {
-        int end = Math.min(from + count, index.chunks().size());
-        index.chunks().subList(from, end).forEach(chunk -> chunk(name, chunk, null));
-        return from + count - end;
+        int left = count;
+        for (int next = from; left > 0 && next < index.chunks().size(); left--) {
+            ChunkSpan span = ChunkSpan.around(index, next, spanBytes);
+            cache.prefetch(span.key(name), capacity(span), fill(name, span));
+            next = span.end();
+        }
+        return left;
     }
 
     private @Nullable PieceIndex index(String name, @Nullable Runnable reader) {
         return cache.get(
                 Pieces.indexKey(name),
                 reader,
-                0,
                 (PieceIndex it) -> 64L * (it.chunks().size() + it.aborted().size()),
                 logged(() -> {
                     PieceIndex all = Pieces.index(store, name);
@@ -120,20 +143,22 @@ public final class TierReader implements RemoteLog {
                 }));
     }
 
-    private byte @Nullable [] chunk(String name, Chunk chunk, @Nullable Runnable reader) {
-        return cache.get(
-                name + "@" + chunk.position(),
-                reader,
-                chunk.size(),
-                (byte[] it) -> it.length,
-                logged(() -> download(name, chunk)));
+    /// Full spans get arrays of one size, which the cache can recycle.
+    private int capacity(ChunkSpan span) {
+        int size = Pieces.sizeOf(span.chunks());
+        return size > spanBytes / 2
+                ? Math.max(size, spanBytes + Math.min(spanBytes / 4, TierLeader.CHUNK_BYTES))
+                : size;
     }
 
-    private byte[] download(String name, Chunk chunk) throws StoreException {
-        byte[] bytes = new byte[chunk.size()];
-        Pieces.read(store, name, chunk, ByteBuffer.wrap(bytes));
-        tiers.downloadedBytes.add(bytes.length);
-        return bytes;
+    private DownloadCache.Fill fill(String name, ChunkSpan span) {
+        return bytes -> logged(() -> download(name, span.chunks(), bytes)).run();
+    }
+
+    private byte[] download(String name, List<Chunk> chunks, byte[] target) throws StoreException {
+        Pieces.read(store, name, chunks, ByteBuffer.wrap(target));
+        tiers.downloadedBytes.add(Pieces.sizeOf(chunks));
+        return target;
     }
 
     private <T> DownloadCache.Download<T> logged(DownloadCache.Download<T> download) {
@@ -148,12 +173,12 @@ public final class TierReader implements RemoteLog {
         };
     }
 
-    private static @Nullable Batches batches(
-            byte[] chunk, PieceIndex index, long offset, int maxBytes, boolean atLeastOne) {
+    private @Nullable Batches batches(
+            ByteBuffer chunk, PieceIndex index, long offset, int maxBytes, boolean atLeastOne) {
         int from = -1;
         int to = -1;
         long endOffset = offset;
-        var walk = new RecordBatches(ByteBuffer.wrap(chunk));
+        var walk = new RecordBatches(chunk.duplicate());
         while (walk.tryNext() == RecordBatches.Step.BATCH) {
             RecordBatch batch = walk.batch();
             if (batch.lastOffset() >= offset) {
@@ -174,7 +199,19 @@ public final class TierReader implements RemoteLog {
                 aborted.add(new AbortedTransaction(it.producerId(), it.firstOffset()));
             }
         }
-        return new Batches(HeapRecords.of(ByteBuffer.wrap(chunk, from, to - from)), aborted);
+        return new Batches(copied(chunk.slice(from, to - from)), aborted);
+    }
+
+    /// A response must not keep an array that the cache has evicted. The socket needs this copy anyway.
+    private BufferRecords copied(ByteBuffer records) {
+        int size = records.remaining();
+        MemorySource.Block block = buffers.allocate(size);
+        try {
+            block.buffer().put(records);
+            return block.slice(0, size);
+        } finally {
+            block.release();
+        }
     }
 
     @Override
@@ -188,7 +225,11 @@ public final class TierReader implements RemoteLog {
                 for (Chunk chunk : Pieces.index(store, prefix + piece.name()).chunks()) {
                     TimestampAndOffset found = chunk.endOffset() <= fromOffset || chunk.maxTimestamp() < timestamp
                             ? null
-                            : find(partition, download(prefix + piece.name(), chunk), timestamp, fromOffset);
+                            : find(
+                                    partition,
+                                    download(prefix + piece.name(), List.of(chunk), new byte[chunk.size()]),
+                                    timestamp,
+                                    fromOffset);
                     if (found != null) {
                         return found;
                     }

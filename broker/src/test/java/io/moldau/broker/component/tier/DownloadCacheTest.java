@@ -7,6 +7,7 @@ import io.moldau.common.memory.MemoryUse;
 import io.moldau.testing.MockTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class DownloadCacheTest {
     void moreReadersThanChunksFitDownloadEverythingOnce() {
         Set<String> waiting = new TreeSet<>(List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j"));
         for (int round = 0; round < 20; round++) {
-            waiting.removeIf(reader -> has(reader + ".index", 0) && has(reader + "@0", CHUNK_BYTES));
+            waiting.removeIf(reader -> hasIndex(reader + ".index") && hasSpan(reader + "@0"));
             while (!queued.isEmpty()) {
                 queued.removeFirst().run();
             }
@@ -34,11 +35,40 @@ class DownloadCacheTest {
         assertThat(downloads).hasSize(20).doesNotHaveDuplicates();
     }
 
-    private boolean has(String key, int chunkBytes) {
+    @Test
+    void anArrayIsRecycledUnlessAReaderIsCopyingFromIt() {
+        byte[] first = load("a");
+        load("b");
+        load("c");
+        assertThat(load("d")).isSameAs(first);
+
+        byte[] copying = cache.read("b", () -> {}, CHUNK_BYTES, _ -> {}, bytes -> {
+            assertThat(List.of(load("e"), load("f"), load("g"), load("h"))).noneMatch(it -> it == bytes);
+            return bytes;
+        });
+        assertThat(copying).isNotNull();
+    }
+
+    private byte[] load(String key) {
+        cache.prefetch(key, CHUNK_BYTES, _ -> {});
+        queued.removeFirst().run();
+        cache.release(key);
+        return Objects.requireNonNull(cache.read(key, () -> {}, CHUNK_BYTES, _ -> {}, bytes -> bytes));
+    }
+
+    private boolean hasSpan(String key) {
+        if (cache.read(key, () -> {}, CHUNK_BYTES, _ -> downloads.add(key), bytes -> bytes) == null) {
+            return false;
+        }
+        cache.release(key);
+        return true;
+    }
+
+    private boolean hasIndex(String key) {
         DownloadCache.Download<byte[]> download = () -> {
             downloads.add(key);
-            return new byte[chunkBytes];
+            return new byte[0];
         };
-        return cache.get(key, () -> {}, chunkBytes, (byte[] it) -> it.length, download) != null;
+        return cache.get(key, () -> {}, (byte[] it) -> it.length, download) != null;
     }
 }
