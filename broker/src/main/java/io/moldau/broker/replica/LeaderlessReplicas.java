@@ -125,7 +125,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 .filter(it ->
                         it.getValue().isr().isEmpty() && it.getValue().elr().isEmpty())
                 .toList();
-        if (waiting.isEmpty()) {
+        // A restore completes every replica from the store, and then elects the leaders itself.
+        if (waiting.isEmpty() || image.backups().isRestoring()) {
             hazards.clear(Hazard.NO_COMPLETE_REPLICA, SUBJECT);
             return;
         }

@@ -13,6 +13,7 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -24,6 +25,7 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.RemoveTopicRecord;
+import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
@@ -151,6 +153,15 @@ class LeaderlessReplicasTest {
 
         change(NO_LEADER, List.of(), List.of());
         assertThat(hazards.count(Hazard.NO_COMPLETE_REPLICA)).isOne();
+    }
+
+    @Test
+    void aRestoreRaisesNoHazard() {
+        publish(BackupState.recordOf(
+                RestoreRecord.newBuilder().setPhase(RestoreRecord.Phase.LOADING).build()));
+        change(NO_LEADER, List.of(), List.of());
+
+        assertThat(hazards.all()).isEmpty();
     }
 
     @Test

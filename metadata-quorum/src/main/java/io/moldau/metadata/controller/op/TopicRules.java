@@ -8,6 +8,7 @@ import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRules;
+import io.moldau.metadata.partition.ReportedLogs;
 import java.util.Map;
 
 /// The settings that decide about elections: a topic's own, else the cluster's, else the controller's.
@@ -35,8 +36,10 @@ final class TopicRules {
                         settings.minInsyncReplicas(),
                         settings.uncleanLeaderElection(),
                         new KnownDirectories(image.cluster(), image.backups().isRestoring()),
-                        (topicId, partitionId, partition) ->
-                                reports.of(image, topicId, partitionId, partition, isFlushed(topicId))),
+                        // A restore fills the logs at different speeds, so a short one proves no loss.
+                        (topicId, partitionId, partition) -> image.backups().isRestoring()
+                                ? ReportedLogs.NONE
+                                : reports.of(image, topicId, partitionId, partition, isFlushed(topicId))),
                 image.configs().overrides(ConfigResource.brokerDefault()));
         this.clusterFlushes =
                 flushes(image.configs().overrides(ConfigResource.brokerDefault()), settings.flushedDurability());

@@ -8,6 +8,7 @@ import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.BrokerProcesses;
 import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.TestImages;
+import io.moldau.metadata.image.BackupState;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
@@ -16,6 +17,7 @@ import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
 import java.util.List;
 import java.util.Objects;
@@ -135,6 +137,21 @@ class LostReplicasTest {
             assertThat(partition().hasLeader()).isFalse();
             start(2, killed(2), 50);
             assertThat(partition().leader()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aReplicaThatARestoreIsStillLoadingHasLostNothing() {
+        for (boolean eligibleLeaders : List.of(true, false)) {
+            allGoDown(eligibleLeaders);
+            var loading = RestoreRecord.newBuilder().setPhase(RestoreRecord.Phase.LOADING);
+            image = TestImages.apply(image, List.of(BackupState.recordOf(loading.build())));
+            PartitionRegistration before = partition();
+
+            start(1, killed(1), 90);
+            start(0, killed(0), 10);
+
+            assertThat(partition()).isEqualTo(before);
         }
     }
 
