@@ -1,0 +1,75 @@
+package io.moldau.ops.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.ops.chaos.cluster.AdminPages;
+import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.ops.node.Ran;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A backup that an earlier release wrote is verified and restored with all its content.
+@Timeout(300)
+class OldBackupIT {
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void restoresWhole() throws Exception {
+        Archives.unpack(archive("faa2dde1"), store());
+        assertThat(Ran.command("backup", "verify", "--all", "--url", "file:" + store())
+                        .succeeded())
+                .contains("Verified 1 cut");
+        try (var cluster = StoredNode.KILLED.prepare(folder)) {
+            start(cluster);
+            assertThat(Ran.command("backup", "restore", "-b", cluster.bootstrap())
+                            .succeeded())
+                    .contains("is open")
+                    .doesNotContain("does not accept");
+            StoredContent.verify(cluster);
+            assertThat(cluster.node(1).output()).doesNotContain(" ERROR ");
+        }
+    }
+
+    /// Lets the previous release write an archive. ops/docs/upgrade.md has the command.
+    @Test
+    @EnabledIfSystemProperty(named = StoreDirectoriesIT.RELEASE, matches = ".+")
+    void writeArchive() throws Exception {
+        try (var cluster = StoredNode.KILLED.prepare(folder)) {
+            cluster.node(1).useLauncher(PreviousRelease.launcher());
+            start(cluster);
+            StoredContent.write(cluster);
+            Ran.command("backup", "create", "-b", cluster.bootstrap()).succeeded();
+        }
+        try (var files = Files.walk(store())) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                        .as("%s names no path of this machine", file)
+                        .doesNotContain(folder.toString());
+            }
+        }
+        Archives.pack(store(), archive(System.getProperty(StoreDirectoriesIT.RELEASE)));
+    }
+
+    private void start(ClusterProcesses cluster) throws Exception {
+        var node = cluster.node(1);
+        node.reconfigure(settings -> settings.put("moldau.backup.url", "file:" + store()));
+        node.start();
+        cluster.await("the node to be ready", Duration.ofSeconds(90), () -> AdminPages.isReady(node));
+    }
+
+    private Path store() {
+        return folder.resolve("backups");
+    }
+
+    private static Path archive(String release) {
+        return Path.of("src", "test", "resources", "upgrade", release, "backup.zip");
+    }
+}
