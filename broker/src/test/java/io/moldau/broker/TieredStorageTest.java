@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.hazard.Hazard;
 import io.moldau.testing.Await;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,6 +154,26 @@ class TieredStorageTest {
     }
 
     @Test
+    void aCorruptChunkLeavesItsNeighboursReadable() throws Exception {
+        start(1, List.of(1));
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "segment.bytes", "4000000");
+        write(9);
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 70);
+        try (var files = Files.walk(store())) {
+            Path piece = files.filter(it -> it.toFile().length() > 3_000_000)
+                    .findAny()
+                    .orElseThrow();
+            try (var file = new RandomAccessFile(piece.toFile(), "rw")) {
+                file.seek(1_525_000);
+                file.writeLong(-1);
+            }
+        }
+
+        assertThat(read("read_uncommitted", 0, 15)).startsWith("k0").doesNotContain("k30");
+        assertThat(read("read_uncommitted", 66, 99)).isEqualTo(all.subList(60, 90));
+    }
+
+    @Test
     void theTierWinsOverAnUncleanLeader() throws Exception {
         start(3, List.of(1, 2));
         cluster.stop(2);
@@ -224,6 +245,11 @@ class TieredStorageTest {
     }
 
     private List<String> read(String isolation, long end) throws Exception {
+        return read(isolation, -1, end);
+    }
+
+    /// @param from -1 for the beginning
+    private List<String> read(String isolation, long from, long end) throws Exception {
         var keys = new ArrayList<String>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of(
@@ -236,7 +262,11 @@ class TieredStorageTest {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(List.of(ORDERS));
-            consumer.seekToBeginning(List.of(ORDERS));
+            if (from < 0) {
+                consumer.seekToBeginning(List.of(ORDERS));
+            } else {
+                consumer.seek(ORDERS, from);
+            }
             await("the replay", () -> {
                 for (var record : consumer.poll(Duration.ofMillis(100))) {
                     assertThat(record.value()).isEqualTo(PADDING);

@@ -26,7 +26,7 @@ record ChunkSpan(List<Chunk> chunks, int end) {
     }
 
     String key(String piece) {
-        return piece + "@" + chunks.getFirst().position();
+        return piece + "@" + chunks.getFirst().position() + "+" + chunks.size();
     }
 
     /// One chunk's part of the downloaded bytes.

@@ -24,7 +24,9 @@ import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +41,7 @@ public final class TierReader implements RemoteLog {
     private static final int MAX_SPAN_BYTES = 4 << 20;
 
     private static final int MIN_CACHED_SPANS = 12;
+    private static final int MAX_CORRUPT_PIECES = 256;
 
     private final TierStore tiers;
     private final ObjectStore store;
@@ -46,6 +49,9 @@ public final class TierReader implements RemoteLog {
     private final DownloadCache cache;
     private final MemorySource buffers;
     private final int spanBytes;
+
+    /// These are read chunk by chunk, so that a corrupt chunk does not fail the others of its span.
+    private final Set<String> corruptPieces = ConcurrentHashMap.newKeySet();
 
     public TierReader(TierStore tiers, MemoryShare memory, MemorySource buffers, Executor threads, Time time) {
         this.buffers = buffers;
@@ -81,7 +87,7 @@ public final class TierReader implements RemoteLog {
             int number = index.chunkFor(offset);
             if (number < index.chunks().size()) {
                 Chunk chunk = index.chunks().get(number);
-                ChunkSpan span = ChunkSpan.around(index, number, spanBytes);
+                ChunkSpan span = span(name, index, number);
                 Batches found = cache.read(
                         span.key(name),
                         reader,
@@ -124,7 +130,7 @@ public final class TierReader implements RemoteLog {
     private int prefetch(String name, PieceIndex index, int from, int count) {
         int left = count;
         for (int next = from; left > 0 && next < index.chunks().size(); left--) {
-            ChunkSpan span = ChunkSpan.around(index, next, spanBytes);
+            ChunkSpan span = span(name, index, next);
             cache.prefetch(span.key(name), capacity(span), fill(name, span));
             next = span.end();
         }
@@ -143,6 +149,10 @@ public final class TierReader implements RemoteLog {
                 }));
     }
 
+    private ChunkSpan span(String name, PieceIndex index, int number) {
+        return ChunkSpan.around(index, number, corruptPieces.contains(name) ? 1 : spanBytes);
+    }
+
     /// Full spans get arrays of one size, which the cache can recycle.
     private int capacity(ChunkSpan span) {
         int size = Pieces.sizeOf(span.chunks());
@@ -156,7 +166,17 @@ public final class TierReader implements RemoteLog {
     }
 
     private byte[] download(String name, List<Chunk> chunks, byte[] target) throws StoreException {
-        Pieces.read(store, name, chunks, ByteBuffer.wrap(target));
+        try {
+            Pieces.read(store, name, chunks, ByteBuffer.wrap(target));
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.CORRUPT && chunks.size() > 1) {
+                if (corruptPieces.size() >= MAX_CORRUPT_PIECES) {
+                    corruptPieces.clear();
+                }
+                corruptPieces.add(name);
+            }
+            throw e;
+        }
         tiers.downloadedBytes.add(Pieces.sizeOf(chunks));
         return target;
     }
