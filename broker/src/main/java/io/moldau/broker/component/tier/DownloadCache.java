@@ -187,14 +187,16 @@ final class DownloadCache {
         return loading.put(key, entry) == null ? entry : null;
     }
 
-    /// Prefetches get half of the share only, so that they do not delay what a reader waits for.
+    /// Prefetches get half of the share only, and nothing while a reader is refused: they could keep a large span out
+    /// for ever.
     private boolean admit(Entry entry, boolean prefetch) {
         long now = time.nanoseconds();
         while (!unread.isEmpty() && now - unread.firstEntry().getValue().loadedNanos >= UNREAD_NANOS) {
             var oldest = unread.pollFirstEntry();
             letGo(oldest.getKey(), oldest.getValue());
         }
-        if (loading.size() >= MAX_DOWNLOADS || (prefetch && heldBytes + entry.bytes > memory.limit() / 2)) {
+        boolean yields = prefetch && (!refused.isEmpty() || heldBytes + entry.bytes > memory.limit() / 2);
+        if (yields || loading.size() >= MAX_DOWNLOADS) {
             return false;
         }
         entry.recycled = evictFor(entry.bytes, entry.capacity);

@@ -19,7 +19,25 @@ class DownloadCacheTest {
     private final MemoryShare memory = new MemoryShare(MemoryUse.TIER_CACHE, 350_000);
     private final List<Runnable> queued = new ArrayList<>();
     private final List<String> downloads = new ArrayList<>();
-    private final DownloadCache cache = new DownloadCache(memory, queued::add, new MockTime());
+    private final MockTime time = new MockTime();
+    private final DownloadCache cache = new DownloadCache(memory, queued::add, time);
+
+    @Test
+    void prefetchesDoNotKeepALargeSpanOut() {
+        cache.prefetch("next", 70_000, _ -> {});
+        queued.removeFirst().run();
+        byte[] large = null;
+        for (int fetch = 0; fetch < 20 && large == null; fetch++) {
+            time.advanceMillis(500);
+            large = cache.read("large", () -> {}, 300_000, _ -> {}, bytes -> bytes);
+            cache.prefetch("next", 70_000, _ -> {});
+            cache.prefetch("after", 70_000, _ -> {});
+            while (!queued.isEmpty()) {
+                queued.removeFirst().run();
+            }
+        }
+        assertThat(large).isNotNull();
+    }
 
     @Test
     void moreReadersThanChunksFitDownloadEverythingOnce() {
