@@ -12,10 +12,15 @@ import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.LongForm;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +159,88 @@ class MishapsBackupIT {
         Ran.command("quotas", "set", "--default-client-id", "consumer_byte_rate=400000", "-b", servers)
                 .succeeded();
         assertThat(cluster("create").succeeded()).doesNotContain("Last error");
+    }
+
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void ofTwoClustersInOneStoreTheNamedOneIsRestored() throws Exception {
+        Path cuts = store().resolve("cuts");
+        String first = cuts.relativize(largest(cuts)).getName(0).toString();
+        node.close();
+        node = start("second");
+        Ran.command("topics", "create", "other", "-b", servers).succeeded();
+        produce("other", 30);
+        cluster("create").succeeded();
+
+        replaceNode();
+        assertThat(cluster("restore").output()).contains("several clusters", first, "Nothing was changed");
+        assertThat(cluster("restore", "--source", "unknown").output()).contains("no backup of unknown");
+        assertThat(offline("prune", "--source", first, "--keep-days", "0").succeeded())
+                .contains("kept 1 cut");
+        cluster("restore", "--source", first).succeeded();
+        assertThat(Ran.command("topics", "list", "-b", servers).succeeded()).doesNotContain("other");
+        assertThat(segment("restored", "large")).hasSameBinaryContentAs(segment("original", "large"));
+
+        node.close();
+        node = start("second-restored");
+        try (Stream<Path> sources = Files.list(cuts)) {
+            String second = sources.map(it -> it.toFile().getName())
+                    .filter(it -> !it.equals(first))
+                    .findFirst()
+                    .orElseThrow();
+            cluster("restore", "--source", second).succeeded();
+        }
+        assertThat(segment("second-restored", "other")).hasSameBinaryContentAs(segment("second", "other"));
+    }
+
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void theMetricsOfTheStoreAgreeWithItsFiles() throws Exception {
+        List<Long> sizes;
+        try (Stream<Path> files = Files.walk(store())) {
+            sizes = files.filter(Files::isRegularFile)
+                    .map(it -> it.toFile().length())
+                    .toList();
+        }
+        double bytes = sizes.stream().mapToDouble(Long::doubleValue).sum();
+        // The checkpoint was also written, and is deleted.
+        assertThat(metric("operations_total", "put")).isEqualTo(sizes.size() + 1.0);
+        assertThat(metric("bytes_total", "put")).isStrictlyBetween(bytes, bytes + 100);
+        assertThat(metric("operations_total", "delete")).isEqualTo(2);
+        assertThat(metric("operation_seconds_total", "put")).isPositive();
+        assertThat(metric("bytes_total", "get")).isZero();
+        assertThat(metric("errors_total", "corrupt")).isZero();
+
+        Path piece = largest(store());
+        byte[] sound = Files.readAllBytes(piece);
+        Files.write(piece, Arrays.copyOf(sound, sound.length - 1));
+        replaceNode();
+        assertThat(cluster("restore").output()).contains(piece.getFileName().toString());
+        assertThat(metric("errors_total", "corrupt")).isPositive();
+        assertThat(metric("bytes_total", "get")).isLessThan(LARGE);
+
+        Files.write(piece, sound);
+        Await.until(
+                "the restore goes on",
+                Duration.ofSeconds(60),
+                () -> cluster("status").succeeded().contains("is open"));
+        assertThat(metric("bytes_total", "get")).isBetween(bytes, bytes + LARGE / 2.0);
+        assertThat(metric("operations_total", "put")).isZero();
+        assertThat(metric("errors_total", "unavailable")).isZero();
+    }
+
+    private double metric(String name, String label) throws Exception {
+        try (var client = HttpClient.newHttpClient()) {
+            var request = HttpRequest.newBuilder(URI.create(node.adminUrl() + "/metrics"))
+                    .build();
+            List<String> lines = client.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith("moldau_store_" + name + "{") && line.contains('"' + label + '"'))
+                    .toList();
+            assertThat(lines).singleElement().asString().contains("store=\"backup\"");
+            return Double.parseDouble(lines.getFirst().replaceFirst(".* ", ""));
+        }
     }
 
     private Path store() {

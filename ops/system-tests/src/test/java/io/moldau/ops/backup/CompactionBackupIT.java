@@ -1,0 +1,138 @@
+package io.moldau.ops.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.NodeServices;
+import io.moldau.broker.config.NodeConfig;
+import io.moldau.common.FaultHandler;
+import io.moldau.ops.AdministeredNode;
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.node.Ran;
+import io.moldau.testing.Await;
+import io.moldau.testing.LongForm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `__consumer_offsets` is compacted all the time while backups are taken.
+class CompactionBackupIT {
+    private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+    private static final String DELETED = "deleted-group";
+
+    @TempDir
+    private Path folder;
+
+    private final String servers = "127.0.0.1:" + NodeProcess.freePort();
+    private final AtomicLong committed = new AtomicLong();
+
+    @Test
+    @LongForm(shortForm = "BackupIT")
+    void offsetsSurviveAndAGroupWhoseTombstoneIsGoneStaysDeleted() throws Exception {
+        long before;
+        long after;
+        try (var _ = start("original");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers));
+                var threads = Executors.newCachedThreadPool()) {
+            admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
+            commit(admin, "quiet", 7);
+            commit(admin, DELETED, 8);
+            var over = new AtomicBoolean();
+            Future<?> load = threads.submit(() -> {
+                while (!over.get()) {
+                    commit(admin, "busy", committed.get() + 1);
+                    committed.incrementAndGet();
+                }
+                return null;
+            });
+            try {
+                backup("create");
+                assertThat(logNamesDeletedGroup()).isTrue();
+                admin.deleteConsumerGroups(List.of(DELETED)).all().get();
+                Await.until("compaction removes the tombstone", Duration.ofSeconds(60), () -> !logNamesDeletedGroup());
+                backup("create");
+                before = committed.get();
+                backup("create");
+                after = committed.get() + 1;
+            } finally {
+                over.set(true);
+            }
+            load.get();
+        }
+        try (var _ = start("restored");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            backup("restore");
+            assertThat(offsets(admin, "quiet")).containsExactly(7L);
+            assertThat(offsets(admin, DELETED)).isEmpty();
+            assertThat(offsets(admin, "busy").getFirst()).isBetween(before, after);
+        }
+    }
+
+    private boolean logNamesDeletedGroup() throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("original/__consumer_offsets-0"))) {
+            // A segment that a compaction has just written is called .log.swap.
+            for (Path file : files.filter(it -> it.toString().matches(".*\\.log(\\.swap)?"))
+                    .toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(DELETED)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoSuchFileException e) {
+            return logNamesDeletedGroup();
+        }
+    }
+
+    private static void commit(Admin admin, String group, long offset) throws Exception {
+        admin.alterConsumerGroupOffsets(group, Map.of(PARTITION, new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
+    private static List<Long> offsets(Admin admin, String group) throws Exception {
+        return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().values().stream()
+                .map(OffsetAndMetadata::offset)
+                .toList();
+    }
+
+    private void backup(String command) throws Exception {
+        assertThat(Ran.command("backup", command, "-b", servers).succeeded()).doesNotContain("Last error");
+    }
+
+    private AdministeredNode start(String name) throws Exception {
+        var settings = Map.of(
+                "listeners", "PLAINTEXT://" + servers,
+                "admin.listener", "http://127.0.0.1:0",
+                "log.dirs", folder.resolve(name).toString(),
+                "moldau.backup.url", "file:" + folder.resolve("backups"),
+                "offsets.topic.num.partitions", "1",
+                "log.roll.ms", "100",
+                "log.cleaner.backoff.ms", "10",
+                "log.cleaner.min.cleanable.ratio", "0",
+                "log.cleaner.delete.retention.ms", "100",
+                "log.segment.delete.delay.ms", "0");
+        var started = AdministeredNode.start(
+                NodeConfig.fromProperties(settings),
+                NodeServices.real().withFaults(new FaultHandler.Recording()),
+                "test");
+        started.node().awaitReady(Duration.ofSeconds(60));
+        return started;
+    }
+}
