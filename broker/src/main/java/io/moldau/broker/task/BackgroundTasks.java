@@ -41,4 +41,9 @@ public interface BackgroundTasks {
     /// @param name of the thread
     /// @param what names the work if it throws, which is a fault of the node
     Worker start(String name, String what, Task task);
+
+    /// Lets other threads have the caller's processor, if they are waiting for one.
+    default void yieldProcessor() {
+        Thread.yield();
+    }
 }

@@ -170,7 +170,7 @@ final class TierLeader {
                 && quota.waitNanos() == 0) {
             // Checksums would keep a processor for whole time slices. The upload yields it to requests, unless it has
             // fallen behind.
-            Runnable beforeRead = index + 1 == last ? Thread::yield : () -> {};
+            Runnable beforeRead = index + 1 == last ? node.tasks()::yieldProcessor : () -> {};
             SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
             String name = freshName(tier, image);
             quota.charge(piece.index().size());
