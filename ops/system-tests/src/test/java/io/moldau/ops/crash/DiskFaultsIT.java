@@ -70,7 +70,8 @@ class DiskFaultsIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shortForm() throws Exception {
         run(List.of(
-                new Case(Expected.OFFLINE, List.of(new Rule(Call.FORCE, EIO, 0, 1, DIRECTORY))),
+                // Only a log's fsync: the metadata position is in the directory too, and its failure is a warning.
+                new Case(Expected.OFFLINE, List.of(new Rule(Call.FORCE, EIO, 0, 1, DIRECTORY + ChaosRun.TOPIC))),
                 new Case(Expected.ENDS, List.of(new Rule(Call.FORCE, EIO, 0, 1, METADATA)))));
     }
 
