@@ -35,10 +35,11 @@ import org.jspecify.annotations.Nullable;
 /// @param timestampType `message.timestamp.type`
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`: records may be this much older than the clock
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`: records may be this much ahead of the clock
-/// @param storageBudgetBytes Moldau's own `moldau.storage.budget.bytes`: what the topic may have on a broker whose disk
-///     is short of space; -1 for no limit
+/// @param storageBudgetBytes Moldau's own `moldau.storage.budget.bytes`: what the topic may have on a broker whose
+///     disk is short of space; -1 for no limit
 /// @param fullValidation Moldau's own: compressed batches are decompressed and every record is checked, as Kafka
 ///     does
+/// @param queueHeaders Moldau's own `moldau.queue.headers`: the headers that steer share groups are validated
 public record LogConfig(
         int segmentBytes,
         long segmentMs,
@@ -66,12 +67,73 @@ public record LogConfig(
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
         long storageBudgetBytes,
-        boolean fullValidation) {
+        boolean fullValidation,
+        boolean queueHeaders) {
 
     private static final long DAYS_7 = 7 * 24 * 3_600_000L;
 
     /// Kafka's defaults.
     public static final LogConfig DEFAULTS = new Builder().build();
+
+    /// Without `moldau.queue.headers`.
+    public LogConfig(
+            int segmentBytes,
+            long segmentMs,
+            long segmentJitterMs,
+            int segmentIndexBytes,
+            int indexIntervalBytes,
+            long flushMessages,
+            long flushMs,
+            long retentionMs,
+            long retentionBytes,
+            int maxMessageBytes,
+            long fileDeleteDelayMs,
+            long deleteRetentionMs,
+            long minCompactionLagMs,
+            long maxCompactionLagMs,
+            double minCleanableDirtyRatio,
+            boolean delete,
+            boolean compact,
+            @Nullable Compression compression,
+            int gzipLevel,
+            int lz4Level,
+            int zstdLevel,
+            boolean preallocate,
+            TimestampType timestampType,
+            long timestampBeforeMaxMs,
+            long timestampAfterMaxMs,
+            long storageBudgetBytes,
+            boolean fullValidation) {
+        this(
+                segmentBytes,
+                segmentMs,
+                segmentJitterMs,
+                segmentIndexBytes,
+                indexIntervalBytes,
+                flushMessages,
+                flushMs,
+                retentionMs,
+                retentionBytes,
+                maxMessageBytes,
+                fileDeleteDelayMs,
+                deleteRetentionMs,
+                minCompactionLagMs,
+                maxCompactionLagMs,
+                minCleanableDirtyRatio,
+                delete,
+                compact,
+                compression,
+                gzipLevel,
+                lz4Level,
+                zstdLevel,
+                preallocate,
+                timestampType,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                storageBudgetBytes,
+                fullValidation,
+                false);
+    }
 
     /// A builder that starts from these settings.
     public Builder toBuilder() {
@@ -103,6 +165,7 @@ public record LogConfig(
         builder.timestampAfterMaxMs = timestampAfterMaxMs;
         builder.storageBudgetBytes = storageBudgetBytes;
         builder.fullValidation = fullValidation;
+        builder.queueHeaders = queueHeaders;
         return builder;
     }
 
@@ -145,6 +208,7 @@ public record LogConfig(
         private long timestampAfterMaxMs = 3_600_000L;
         private long storageBudgetBytes = -1L;
         private boolean fullValidation = false;
+        private boolean queueHeaders = false;
 
         public Builder segmentBytes(int segmentBytes) {
             this.segmentBytes = segmentBytes;
@@ -281,6 +345,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder queueHeaders(boolean queueHeaders) {
+            this.queueHeaders = queueHeaders;
+            return this;
+        }
+
         public LogConfig build() {
             return new LogConfig(
                     segmentBytes,
@@ -309,7 +378,8 @@ public record LogConfig(
                     timestampBeforeMaxMs,
                     timestampAfterMaxMs,
                     storageBudgetBytes,
-                    fullValidation);
+                    fullValidation,
+                    queueHeaders);
         }
     }
 }

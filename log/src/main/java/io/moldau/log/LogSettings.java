@@ -67,7 +67,9 @@ final class LogSettings {
                 config.timestampBeforeMaxMs(),
                 config.timestampAfterMaxMs(),
                 config.fullValidation(),
-                limitsOf(config));
+                limitsOf(config),
+                config.queueHeaders(),
+                config.delete() ? config.retentionMs() : -1);
     }
 
     /// A batch may expand to what the topic would accept uncompressed.

@@ -7,6 +7,8 @@ import io.moldau.wire.record.DecompressionLimits;
 /// @param logAppendTime whether the broker's time takes the place of the producer's
 /// @param fullValidation whether every record of a compressed batch is looked at too
 /// @param limits how far decompression may go
+/// @param queueHeaders whether the headers that steer share groups are validated
+/// @param retentionMs no record may be due so late; negative for no limit
 public record AppendRules(
         int maxMessageBytes,
         boolean compact,
@@ -14,7 +16,30 @@ public record AppendRules(
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
         boolean fullValidation,
-        DecompressionLimits limits) {
+        DecompressionLimits limits,
+        boolean queueHeaders,
+        long retentionMs) {
+
+    /// Without `moldau.queue.headers`.
+    public AppendRules(
+            int maxMessageBytes,
+            boolean compact,
+            boolean logAppendTime,
+            long timestampBeforeMaxMs,
+            long timestampAfterMaxMs,
+            boolean fullValidation,
+            DecompressionLimits limits) {
+        this(
+                maxMessageBytes,
+                compact,
+                logAppendTime,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                fullValidation,
+                limits,
+                false,
+                -1);
+    }
 
     boolean boundsOldTimestamps() {
         return !logAppendTime && timestampBeforeMaxMs != Long.MAX_VALUE;
@@ -26,6 +51,6 @@ public record AppendRules(
 
     /// Whether each record must be looked at, whatever the header says.
     boolean needsRecords() {
-        return compact || fullValidation || boundsOldTimestamps();
+        return compact || fullValidation || queueHeaders || boundsOldTimestamps();
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.common.time.Durations;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.DecompressionCost;
+import io.moldau.wire.record.QueueHeaders;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordScan;
 import io.moldau.wire.record.TimestampType;
@@ -130,8 +131,10 @@ public final class BatchValidator {
     /// [#checkRecords] for an uncompressed batch, without allocation if it is valid.
     public static @Nullable Rejection checkUncompressed(
             RecordBatch batch, AppendRules rules, long nowMs, Object partition) {
-        long max =
-                PlainRecords.maxTimestamp(batch, needsKeys(batch, rules), earliest(rules, nowMs), latest(rules, nowMs));
+        long max = rules.queueHeaders()
+                ? PlainRecords.INVALID
+                : PlainRecords.maxTimestamp(
+                        batch, needsKeys(batch, rules), earliest(rules, nowMs), latest(rules, nowMs));
         if (max != PlainRecords.INVALID) {
             correctHeader(batch, rules, max);
             return null;
@@ -154,9 +157,18 @@ public final class BatchValidator {
         List<Rejection.RecordError> errors = new ArrayList<>(0);
         boolean timestampAtFault = false;
         long max = RecordBatch.NO_TIMESTAMP;
+        QueueHeaders headers = rules.queueHeaders() ? new QueueHeaders("") : null;
         // Offsets rise and end at the count less one, so the scan has checked that they are consecutive.
         while (errors.size() < MOST_RECORD_ERRORS && records.next()) {
-            records.readBody(null);
+            records.readBody(null, headers);
+            if (headers != null) {
+                String problem = headers.problem(
+                        rules.logAppendTime() ? nowMs : records.createTime(), nowMs, rules.retentionMs());
+                if (problem != null) {
+                    errors.add(new Rejection.RecordError(records.index(), "Record " + records.index() + " " + problem));
+                }
+                headers.reset();
+            }
             if (needsKeys && !records.hasKey()) {
                 errors.add(new Rejection.RecordError(
                         records.index(),

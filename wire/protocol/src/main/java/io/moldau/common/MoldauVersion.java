@@ -17,7 +17,10 @@ public enum MoldauVersion {
     LEVEL_2,
 
     /// Tiered storage, backups and the trash of deleted topics.
-    LEVEL_3;
+    LEVEL_3,
+
+    /// Work queues on share groups.
+    LEVEL_4;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -26,7 +29,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_3;
+    public static final MoldauVersion LATEST = LEVEL_4;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -258,6 +258,7 @@ public final class AlterConfigs {
             throw error.get().exception();
         }
         DeleteProtection.checkLevel(image, wanted);
+        QueueLevel.check(image, resource.type(), wanted);
         checkMinIsr(image, resource, current, wanted);
         CommitTier.checkLevel(image, wanted);
         CommitTier.checkSwitchOff(current, wanted);
@@ -316,8 +317,8 @@ public final class AlterConfigs {
         }
     }
 
-    /// A lower `min.insync.replicas` lets a high watermark move that stood still: who was an eligible leader because of
-    /// that is none any more.
+    /// A lower `min.insync.replicas` lets a high watermark move that stood still: who was an eligible leader because
+    /// of that is none any more.
     private List<MetadataRecord> eligibleLeadersAfter(MetadataImage image, List<MetadataRecord> changes) {
         if (!image.features().hasEligibleLeaderReplicas()
                 || changes.stream()

@@ -132,6 +132,7 @@ public final class CreateTopics {
         }
         CommitTier.checkLevel(image, overrides);
         DeleteProtection.checkLevel(image, overrides);
+        QueueLevel.check(image, ConfigResource.Type.TOPIC, overrides);
         quota.take(partitions.size());
 
         Uuid id = newId(image);

@@ -366,6 +366,10 @@ final class MessageWriter {
         java.open("public List<RawTaggedFields.Field> unknownTaggedFields()");
         java.line("return this.unknownTaggedFields == null ? List.of() : this.unknownTaggedFields.fields();");
         java.close().line();
+        java.doc("Adds a tagged field that the schema does not have. Only flexible versions can be written then.");
+        java.open("public void addUnknownTaggedField(int tag, byte[] value)");
+        java.line("this.unknownTaggedFields = RawTaggedFields.with(this.unknownTaggedFields, tag, value);");
+        java.close().line();
     }
 
     private void isDefault(List<FieldSchema> fields) {

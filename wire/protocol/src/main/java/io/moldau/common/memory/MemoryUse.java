@@ -27,6 +27,10 @@ public enum MemoryUse {
 
     /// Records that a backup has fetched and not yet uploaded, or that a restore has downloaded and not yet appended.
     BACKUP(Area.HEAP, 3),
+    /// The unfinished records that work queues have read ahead.
+    QUEUE_WINDOWS(Area.HEAP, 2),
+    /// The due times of the records that wait in work queues.
+    DELAYED_RECORDS(Area.HEAP, 4),
     /// Frames of clients, from their first byte until they are handled.
     REQUESTS(Area.DIRECT, 25),
     /// Frames of other nodes, which must get through while clients wait.

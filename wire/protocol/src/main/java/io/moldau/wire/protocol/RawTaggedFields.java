@@ -29,6 +29,13 @@ public final class RawTaggedFields {
     private final List<Field> fields = new ArrayList<>();
     private boolean sorted = true;
 
+    /// @param fields null for none yet
+    public static RawTaggedFields with(@Nullable RawTaggedFields fields, int tag, byte[] value) {
+        RawTaggedFields all = fields == null ? new RawTaggedFields() : fields;
+        all.add(tag, value);
+        return all;
+    }
+
     void add(int tag, byte[] value) {
         sorted &= fields.isEmpty() || fields.getLast().tag() <= tag;
         fields.add(new Field(tag, value));

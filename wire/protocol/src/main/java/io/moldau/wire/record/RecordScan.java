@@ -26,6 +26,32 @@ public final class RecordScan implements AutoCloseable {
         void accept(byte[] piece, int offset, int length);
     }
 
+    /// How much of a header's name, and of its value, a [HeaderSink] gets.
+    public static final int HEADER_BYTES = 4096;
+
+    /// Receives each header. The arrays hold its first [#HEADER_BYTES], and are valid only during the call.
+    public interface HeaderSink {
+        /// @param valueSize -1 for a null value
+        void accept(byte[] name, int nameSize, byte[] value, int valueSize);
+    }
+
+    /// Keeps the beginning of a field.
+    private static final class FieldStart implements KeySink {
+        private final byte[] bytes = new byte[HEADER_BYTES];
+        private int size;
+
+        @Override
+        public void accept(byte[] piece, int offset, int length) {
+            if (size < bytes.length) {
+                System.arraycopy(piece, offset, bytes, size, Math.min(length, bytes.length - size));
+            }
+            size += length;
+        }
+    }
+
+    private @Nullable FieldStart headerName;
+    private @Nullable FieldStart headerValue;
+
     private static final BatchPayload NO_PAYLOAD = BatchPayload.of(ByteBuffer.allocate(0));
 
     private final byte[] window = new byte[WINDOW_BYTES];
@@ -123,6 +149,11 @@ public final class RecordScan implements AutoCloseable {
     ///
     /// @param key receives the bytes of the key
     public void readBody(@Nullable KeySink key) {
+        readBody(key, null);
+    }
+
+    /// The same, with the headers.
+    public void readBody(@Nullable KeySink key, @Nullable HeaderSink sink) {
         bodyUnread = false;
         hasKey = field("key", key);
         hasValue = field("value", null);
@@ -131,6 +162,10 @@ public final class RecordScan implements AutoCloseable {
             throw malformed("says it has " + headers + " headers");
         }
         for (int i = 0; i < headers; i++) {
+            if (sink != null) {
+                readHeader(sink);
+                continue;
+            }
             if (!field("header key", null)) {
                 throw malformed("has a header without a key");
             }
@@ -140,6 +175,20 @@ public final class RecordScan implements AutoCloseable {
             throw malformed(
                     "says it has " + recordSize + " bytes, its fields take " + (recordSize + position() - recordEnd));
         }
+    }
+
+    private void readHeader(HeaderSink sink) {
+        if (headerName == null || headerValue == null) {
+            headerName = new FieldStart();
+            headerValue = new FieldStart();
+        }
+        headerName.size = 0;
+        headerValue.size = 0;
+        if (!field("header key", headerName)) {
+            throw malformed("has a header without a key");
+        }
+        boolean isSet = field("header value", headerValue);
+        sink.accept(headerName.bytes, headerName.size, headerValue.bytes, isSet ? headerValue.size : -1);
     }
 
     /// The record's place in its batch, from zero.
