@@ -162,6 +162,14 @@ public final class GroupConfigKeys {
             KnownKey.used(CONSUMER_SESSION_TIMEOUT_MS).clusterWide(),
             KnownKey.used(DEAD_LETTER_COPY_RECORD_ENABLE).clusterWide(),
             KnownKey.used(DEAD_LETTER_TOPIC_NAME).clusterWide(),
+            KnownKey.used(QueueKeys.DEAD_LETTER_EXPIRED).clusterWide(),
+            KnownKey.used(QueueKeys.FILTER).clusterWide(),
+            KnownKey.used(QueueKeys.ORDER).clusterWide(),
+            KnownKey.used(QueueKeys.BACKOFF_JITTER).clusterWide(),
+            KnownKey.used(QueueKeys.BACKOFF_MAX_MS).clusterWide(),
+            KnownKey.used(QueueKeys.BACKOFF_MS).clusterWide(),
+            KnownKey.used(QueueKeys.BACKOFF_MULTIPLIER).clusterWide(),
+            KnownKey.used(QueueKeys.TTL_MS).clusterWide(),
             KnownKey.used(SHARE_ASSIGNMENT_INTERVAL_MS).clusterWide(),
             KnownKey.accepted(
                             ConfigKey.of("share.assignor.offload.enable", ConfigType.bool())

@@ -64,10 +64,14 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
         headers.add(header("offset", Long.toString(offset)));
         headers.add(header("group", origin.groupId()));
         headers.add(header("delivery.count", Integer.toString(dead.deliveryCount())));
-        // Part of the record format: only by these words can a reader of the topic tell the two causes apart.
+        // Part of the record format: only by these words can a reader of the topic tell the causes apart.
         headers.add(header(
                 "message",
-                dead.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."));
+                switch (dead.cause()) {
+                    case REJECTED -> "Offset rejected by client.";
+                    case EXHAUSTED -> "Offset delivery count exceeded the threshold.";
+                    case EXPIRED -> "Offset expired.";
+                }));
         return headers;
     }
 

@@ -7,6 +7,7 @@ import io.moldau.log.LogSlice;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
+import io.moldau.wire.record.BatchPayload;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
@@ -17,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +129,40 @@ public final class FetchedRecords {
             reader.verify(inFile.headerAt(0), inFile.payloadAt(0, inFile.sizeInBytes()));
         } catch (UncheckedIOException e) {
             throw e.getCause();
+        }
+    }
+
+    interface Visitor {
+        /// @param batch only its header unless [#isInMemory]; valid during the call
+        /// @return whether to go on
+        boolean visit(RecordBatch batch, BatchPayload payload, boolean hidden) throws IOException;
+    }
+
+    boolean isInMemory() {
+        return inFile == null;
+    }
+
+    /// May read the file, so not on an event loop.
+    void forEach(Visitor visitor) throws IOException {
+        Iterator<FetchedBatches.Batch> known = batches.batches().iterator();
+        if (inFile != null) {
+            try {
+                var _ = visitor.visit(
+                        inFile.headerAt(0),
+                        inFile.payloadAt(0, inFile.sizeInBytes()),
+                        known.next().hidden());
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        for (BufferRecords part : parts) {
+            var walk = new RecordBatches(part.buffer());
+            while (known.hasNext() && isWhole(walk)) {
+                if (!visitor.visit(
+                        walk.batch(), walk.batch().payload(), known.next().hidden())) {
+                    return;
+                }
+            }
         }
     }
 

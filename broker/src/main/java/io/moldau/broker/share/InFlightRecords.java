@@ -1,8 +1,10 @@
 package io.moldau.broker.share;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.share.RecordRun.Change;
 import io.moldau.broker.share.RecordRun.Lock;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Pure. Records in a row that were treated alike are one [RecordRun] of about a hundred bytes; they part only where
 /// members treat them differently. Owned by a [SharePartition], under its monitor.
-final class InFlightRecords {
+final class InFlightRecords implements RecordLedger {
 
     /// What a delivery may hold.
     ///
@@ -70,7 +72,16 @@ final class InFlightRecords {
     /// What the share coordinator is to be told.
     ///
     /// @param doneAboveStart how many records from `startOffset` on are done with (KIP-1226)
-    record Snapshot(long startOffset, int doneAboveStart, List<RecordRun> runs) {}
+    /// @param queue a [QueueState]; empty for a plain group
+    record Snapshot(long startOffset, int doneAboveStart, List<RecordRun> runs, ByteString queue) {
+        Snapshot(long startOffset, int doneAboveStart, List<RecordRun> runs) {
+            this(startOffset, doneAboveStart, runs, ByteString.EMPTY);
+        }
+    }
+
+    static final Verdict.Refused NO_RENEWAL = new Verdict.Refused(
+            Errors.INVALID_RECORD_STATE,
+            "the group does not let members renew their locks (share.renew.acknowledge.enable)");
 
     /// By first offset; together they cover everything from start to end.
     private final TreeMap<Long, RecordRun> runs = new TreeMap<>();
@@ -130,16 +141,30 @@ final class InFlightRecords {
                         : run);
     }
 
-    long startOffset() {
+    @Override
+    public long startOffset() {
         return start;
     }
 
-    long endOffset() {
+    @Override
+    public long endOffset() {
         return end;
     }
 
-    int runCount() {
+    @Override
+    public int runCount() {
         return runs.size();
+    }
+
+    /// @param logEnd the end of the log for the group
+    QueueFigures figures(String groupId, TopicPartition partition, long logEnd) {
+        long ready = Math.max(0, logEnd - end);
+        long locked = 0;
+        for (RecordRun run : runs.values()) {
+            ready += run.isAvailable() ? run.count() : 0;
+            locked += run.state() == RecordState.ACQUIRED ? run.count() : 0;
+        }
+        return new QueueFigures(groupId, partition, ready, 0, locked, 0, 0, 0, 0, -1, true);
     }
 
     /// From where on there may be something to deliver.
@@ -244,7 +269,8 @@ final class InFlightRecords {
         return room;
     }
 
-    /// Portions are shares of all that failed together. As shares of what is left they would dwindle to single records.
+    /// Portions are shares of all that failed together. As shares of what is left they would dwindle to single
+    /// records.
     private Span failedTogether(long first, long last) {
         while (!suspects.isEmpty() && suspects.firstEntry().getValue() < start) {
             suspects.pollFirstEntry();
@@ -265,7 +291,7 @@ final class InFlightRecords {
         return deliveryCount < half ? count : Math.max(1, count >> (deliveryCount - half + 1));
     }
 
-    private static boolean isLastTry(int deliveryCount, int deliveryLimit) {
+    static boolean isLastTry(int deliveryCount, int deliveryLimit) {
         return deliveryLimit > 2 && deliveryCount >= deliveryLimit - 1;
     }
 
@@ -313,7 +339,8 @@ final class InFlightRecords {
     /// renewed at once.
     ///
     /// @param all well formed, see [Acknowledgement#malformed]
-    Verdict acknowledge(String memberId, List<Acknowledgement> all, AcknowledgeTerms terms, long nowNanos) {
+    @Override
+    public Verdict acknowledge(String memberId, List<Acknowledgement> all, AcknowledgeTerms terms, long nowNanos) {
         for (Acknowledgement it : all) {
             Verdict.Refused refused = check(memberId, it, terms);
             if (refused != null) {
@@ -352,7 +379,8 @@ final class InFlightRecords {
     }
 
     /// The change can be written down now.
-    void lettersWritten(Verdict.Accepted accepted) {
+    @Override
+    public void lettersWritten(Verdict.Accepted accepted) {
         held.remove(accepted.change());
     }
 
@@ -365,9 +393,7 @@ final class InFlightRecords {
                     Errors.INVALID_REQUEST, "offset " + it.last() + " has not been delivered to the group");
         }
         if (!terms.mayRenew() && it.types().contains(Acknowledgement.RENEW)) {
-            return new Verdict.Refused(
-                    Errors.INVALID_RECORD_STATE,
-                    "the group does not let members renew their locks (share.renew.acknowledge.enable)");
+            return NO_RENEWAL;
         }
         for (RecordRun run : overlapping(Math.max(it.first(), start), it.last())) {
             Lock lock = run.lock();
@@ -402,14 +428,16 @@ final class InFlightRecords {
     }
 
     /// How many records came back from their last delivery since the last call.
-    long takeExhausted() {
+    @Override
+    public long takeExhausted() {
         long count = exhausted;
         exhausted = 0;
         return count;
     }
 
     /// Ends a change: it was written down, or it was not and the member still holds its records.
-    void complete(Verdict.Accepted accepted, boolean written) {
+    @Override
+    public void complete(Verdict.Accepted accepted, boolean written, long nowNanos) {
         for (Span span : accepted.spans()) {
             update(span.first(), span.last(), run -> {
                 Change change = run.change();
@@ -425,12 +453,14 @@ final class InFlightRecords {
     // --- the end of locks ---
 
     /// Takes back what members have held for too long.
-    Unlocked expire(UnlockTerms terms, long nowNanos) {
+    @Override
+    public Unlocked expire(UnlockTerms terms, long nowNanos) {
         return unlock(lock -> lock.isOver(nowNanos), terms);
     }
 
     /// Takes back what a member holds that has left.
-    Unlocked release(String memberId, UnlockTerms terms) {
+    @Override
+    public Unlocked release(String memberId, UnlockTerms terms, long nowNanos) {
         return unlock(lock -> lock.memberId().equals(memberId), terms);
     }
 
@@ -461,8 +491,8 @@ final class InFlightRecords {
     }
 
     /// The lock that runs out first, null if there is none.
-    @Nullable
-    Lock nextToExpire() {
+    @Override
+    public @Nullable Lock nextToExpire() {
         Lock next = null;
         for (RecordRun run : runs.values()) {
             Lock lock = run.lock();
@@ -474,7 +504,8 @@ final class InFlightRecords {
     }
 
     /// The log begins there now.
-    void advanceTo(long logStart) {
+    @Override
+    public void advanceTo(long logStart, long nowNanos) {
         if (logStart <= start) {
             return;
         }
@@ -488,7 +519,8 @@ final class InFlightRecords {
     // --- what is written down ---
 
     /// The state of these offsets as it will be when all changes succeed.
-    Snapshot snapshot(List<Span> spans) {
+    @Override
+    public Snapshot snapshot(List<Span> spans) {
         long from = end;
         long done = 0;
         for (RecordRun run : runs.values()) {
@@ -514,7 +546,8 @@ final class InFlightRecords {
     }
 
     /// The same of all records in flight.
-    Snapshot wholeSnapshot() {
+    @Override
+    public Snapshot wholeSnapshot() {
         return snapshot(List.of(new Span(start, end - 1)));
     }
 

@@ -17,6 +17,27 @@ public final class ShareCounters {
     private final LongAdder lettersWritten = new LongAdder();
     private final LongAdder lettersLost = new LongAdder();
 
+    private final LongAdder expired = new LongAdder();
+    private final LongAdder filtered = new LongAdder();
+    private final LongAdder deleted = new LongAdder();
+    private final LongAdder readFailures = new LongAdder();
+
+    void expired(long records) {
+        expired.add(records);
+    }
+
+    void filtered(long records) {
+        filtered.add(records);
+    }
+
+    void deleted(long records) {
+        deleted.add(records);
+    }
+
+    void readFailed() {
+        readFailures.increment();
+    }
+
     void delivered(List<AcquiredRecords> records) {
         records.forEach(it -> delivered.add(it.last() - it.first() + 1));
     }
@@ -90,5 +111,24 @@ public final class ShareCounters {
     /// Records that were given up without the dead letter that their group asks for.
     public long lettersLost() {
         return lettersLost.sum();
+    }
+
+    public long expired() {
+        return expired.sum();
+    }
+
+    /// Records that a work queue skipped for its filter, or because they are for another group.
+    public long filtered() {
+        return filtered.sum();
+    }
+
+    /// Unfinished records that a work queue had read, and that retention or compaction deleted.
+    public long deleted() {
+        return deleted.sum();
+    }
+
+    /// Failed attempts of work queues to read their next records.
+    public long readFailures() {
+        return readFailures.sum();
     }
 }

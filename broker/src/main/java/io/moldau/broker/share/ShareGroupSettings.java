@@ -33,6 +33,11 @@ public interface ShareGroupSettings {
     /// `share.renew.acknowledge.enable`
     boolean isRenewAllowed(String groupId);
 
+    QueueSettings queue(String groupId, String topic);
+
+    /// The same object for as long as no setting changes.
+    Object revision();
+
     /// `moldau.share.strict.delivery.count`: whether a delivery is written down before the member gets it.
     boolean isDeliveryCountStrict();
 }

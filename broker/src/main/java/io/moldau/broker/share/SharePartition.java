@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /// A partition as one share group consumes it, in one term of this node as its leader.
 ///
-/// [InFlightRecords] decides; this carries it out: it loads the group's state, has changes written down one request at
+/// A [RecordLedger] decides; this carries it out: it loads the group's state, has changes written down one request at
 /// a time, takes back locks that have run out, and tells fetches that wait. Any thread; state is guarded by this
 /// object's monitor, under which nothing is called that could wait. Nothing is called back under it.
 public final class SharePartition implements PartitionWatcher {
@@ -54,7 +55,8 @@ public final class SharePartition implements PartitionWatcher {
             ShareCounters counters,
             Time time,
             Timer timer,
-            Executor background) {}
+            Executor background,
+            QueuePartition.Services queues) {}
 
     /// How acknowledgements of one partition ended.
     ///
@@ -85,6 +87,9 @@ public final class SharePartition implements PartitionWatcher {
     /// After so many failed writes in a row only news brings another: the group may be gone.
     private static final int WRITE_TRIES = 10;
 
+    /// How long a work queue stays loaded without a user, so that its back-offs and expiries go on.
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(35);
+
     /// No member has this id.
     private static final String NOBODY = "";
 
@@ -105,7 +110,23 @@ public final class SharePartition implements PartitionWatcher {
 
     // Guarded by this.
     private boolean loading;
-    private @Nullable InFlightRecords records;
+    private @Nullable RecordLedger records;
+
+    /// Null for a plain group.
+    private volatile @Nullable QueuePartition queue;
+
+    /// What it was loaded with, and the last revision of all settings that had the same.
+    private volatile QueueSettings queueSettings = QueueSettings.NONE;
+
+    private volatile @Nullable Object revision;
+
+    /// It ends as soon as all is stored, and is then loaded again.
+    private boolean stopping;
+
+    /// Offsets can be reset while a group has no members, so a work queue that stayed loaded checks that first.
+    private boolean validating;
+
+    private @Nullable TimerTask lingering;
     private @Nullable Answer failure;
     private int users;
     private volatile boolean over;
@@ -154,31 +175,102 @@ public final class SharePartition implements PartitionWatcher {
 
     /// One more session is interested; the first one has the state loaded. False if this has ended.
     boolean enter() {
+        boolean first;
         synchronized (this) {
             if (failure != null || !isCurrent()) {
                 return false;
             }
             users++;
-            if (loading || records != null) {
+            first = !loading;
+            if (!first && (users > 1 || queue == null || validating)) {
                 return true;
             }
             loading = true;
+            validating = !first;
         }
-        partition.watch(this);
-        load();
+        if (first) {
+            partition.watch(this);
+            load();
+        } else {
+            stored.read().thenAccept(this::validated);
+        }
         return true;
+    }
+
+    private void validated(StoredState.Loaded state) {
+        synchronized (this) {
+            validating = false;
+            stopping |= !stored.isSameQueue(state);
+        }
+        endIfUnused();
+        tell(0);
+    }
+
+    /// Loads the state again if the settings of a work queue have changed.
+    @SuppressWarnings("ReferenceEquality") // See ShareGroupSettings.revision.
+    void checkSettings() {
+        Object before = revision;
+        Object now = services.settings().revision();
+        if (before == null || before == now) {
+            return;
+        }
+        QueueSettings wanted = services.settings()
+                .queue(key.groupId(), partition.topicPartition().topic());
+        if (wanted.equals(queueSettings) || (queue == null && wanted.isPlain())) {
+            revision = now;
+            return;
+        }
+        synchronized (this) {
+            stopping = true;
+        }
+        // The caller may hold a session's monitor.
+        services.background().execute(this::endIfUnused);
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /// Under the monitor.
+    boolean isStopping() {
+        return stopping || over;
+    }
+
+    /// Under the monitor.
+    boolean delivers() {
+        return !isStopping() && !validating;
     }
 
     void leave() {
         synchronized (this) {
             users--;
+            if (users == 0 && queue != null && !over) {
+                linger();
+            }
         }
         endIfUnused();
     }
 
+    private void linger() {
+        if (lingering != null) {
+            lingering.cancel();
+        }
+        lingering = services.timer()
+                .schedule(
+                        services.time().nanoseconds() + LINGER_NANOS,
+                        () -> services.background().execute(this::endIfUnused));
+    }
+
+    private boolean isUnused() {
+        return users == 0
+                && (lingering == null
+                        || lingering.deadlineNanos() - services.time().nanoseconds() <= 0);
+    }
+
     /// The state is forgotten when nobody is interested, but not before all of it is written down.
     private void endIfUnused() {
-        endIf(() -> users == 0 && changesUnderWay == 0 && !writing && !owesWrite() && unwritten.isEmpty());
+        endIf(() ->
+                (stopping || isUnused()) && changesUnderWay == 0 && !writing && !owesWrite() && unwritten.isEmpty());
     }
 
     void end() {
@@ -199,11 +291,19 @@ public final class SharePartition implements PartitionWatcher {
                 expiry.cancel();
                 expiry = null;
             }
+            if (lingering != null) {
+                lingering.cancel();
+            }
+            QueuePartition ended = queue;
+            if (ended != null) {
+                ended.close();
+            }
         }
         partition.unwatch(this);
         whenOver.accept(this);
         Answer moved = new Answer(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition any more");
         lost.forEach(it -> it.answer().complete(moved));
+        tell(0);
     }
 
     /// Why the group's state cannot be had; null if it can, or is still being loaded.
@@ -269,13 +369,32 @@ public final class SharePartition implements PartitionWatcher {
 
     private void begin(StoredState.Loaded.Found found, long startOffset) {
         int deliveryLimit = services.settings().deliveryCountLimit(key.groupId());
+        Object seen = services.settings().revision();
+        QueueSettings wanted = services.settings()
+                .queue(key.groupId(), partition.topicPartition().topic());
+        long logStart = partition.logStartOffset();
+        long logEnd = partition.logEndOffset();
+        long now = services.time().nanoseconds();
         synchronized (this) {
-            records = InFlightRecords.restored(
-                    startOffset, found.runs(), partition.logStartOffset(), partition.logEndOffset());
-            records.lockExhausted(
-                    deliveryLimit, new Lock(NOBODY, services.time().nanoseconds()));
+            if (over) {
+                return;
+            }
+            if (wanted.isPlain() && found.queue().delays() == null) {
+                var plain = InFlightRecords.restored(startOffset, found.runs(), logStart, logEnd);
+                plain.lockExhausted(deliveryLimit, new Lock(NOBODY, now));
+                records = plain;
+            } else {
+                long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));
+                var queued =
+                        new QueueRecords(wanted, services.queues(), start, found.runs(), found.queue(), logEnd, now);
+                records = queued;
+                queue = new QueuePartition(this, services, wanted, queued);
+            }
+            queueSettings = wanted;
+            revision = seen;
             stored.begin(found.stateEpoch());
-            if (found.startOffset() != startOffset) {
+            if (found.startOffset() != startOffset
+                    || (queue != null && found.queue().sequence() == 0)) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }
@@ -283,6 +402,24 @@ public final class SharePartition implements PartitionWatcher {
         release(NOBODY);
         write();
         partitionChanged(0);
+    }
+
+    /// Stores progress that no acknowledgement reports.
+    void save() {
+        synchronized (this) {
+            if (unwritten.isEmpty() && !over) {
+                unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
+            }
+        }
+        write();
+    }
+
+    /// Under the monitor.
+    private void reviewQueue() {
+        QueuePartition current = queue;
+        if (current != null) {
+            current.review();
+        }
     }
 
     private void write() {
@@ -311,14 +448,18 @@ public final class SharePartition implements PartitionWatcher {
                 retryScheduled = true;
                 retrySoon(this::writeAgain);
             }
-            InFlightRecords current = records;
+            RecordLedger current = records;
             if (current != null) {
                 for (Unwritten it : now) {
                     if (it.accepted() != null) {
-                        current.complete(it.accepted(), answer.error() == Errors.NONE);
+                        current.complete(
+                                it.accepted(),
+                                answer.error() == Errors.NONE,
+                                services.time().nanoseconds());
                     }
                 }
                 expireAt(current.nextToExpire());
+                reviewQueue();
             }
         }
         if (answer.error() != Errors.NONE) {
@@ -363,13 +504,35 @@ public final class SharePartition implements PartitionWatcher {
         return records == null ? 0 : records.endOffset() - records.startOffset();
     }
 
+    /// Null while the state is loaded.
+    ///
+    /// @param caughtUp whether also while a work queue is reading ahead
+    synchronized @Nullable QueueFigures queueFigures(boolean caughtUp) {
+        QueuePartition current = queue;
+        if (!delivers() || (caughtUp && current != null && !current.hasCaughtUp())) {
+            return null;
+        }
+        if (records instanceof InFlightRecords plain) {
+            return plain.figures(key.groupId(), partition.topicPartition(), partition.highWatermark());
+        }
+        return current == null ? null : current.figures();
+    }
+
     // --- fetching ---
+
+    /// Null unless the group is a work queue here and its state is loaded. The methods below are for a plain group.
+    public @Nullable QueuePartition queue() {
+        return queue;
+    }
 
     /// Where to read for the group; -1 if there is nothing to read for now, however long the log is.
     public long nextOffset() {
         int maxLocks = services.settings().partitionMaxRecordLocks(key.groupId());
+        checkSettings();
         synchronized (this) {
-            return records == null || over || !records.hasRoom(maxLocks) ? -1L : records.nextOffset();
+            return delivers() && records instanceof InFlightRecords plain && plain.hasRoom(maxLocks)
+                    ? plain.nextOffset()
+                    : -1L;
         }
     }
 
@@ -388,7 +551,8 @@ public final class SharePartition implements PartitionWatcher {
         }
         synchronized (this) {
             return read.firstIsImplausible()
-                    || (records != null && records.deliveryCount(readFrom) >= DELIVERIES_UNTIL_VERIFIED);
+                    || (records instanceof InFlightRecords plain
+                            && plain.deliveryCount(readFrom) >= DELIVERIES_UNTIL_VERIFIED);
         }
     }
 
@@ -419,10 +583,10 @@ public final class SharePartition implements PartitionWatcher {
 
     private void passOver(long readFrom, long last) {
         synchronized (this) {
-            if (records == null || over) {
+            if (!(records instanceof InFlightRecords plain) || over) {
                 return;
             }
-            records.passOver(readFrom, last);
+            plain.passOver(readFrom, last);
             unwritten.add(new Unwritten(null, List.of(new Span(readFrom, last)), new CompletableFuture<>()));
         }
         write();
@@ -433,25 +597,19 @@ public final class SharePartition implements PartitionWatcher {
     /// @param readFrom what [#nextOffset] said before the read
     /// @return may be empty although there is more: others were quicker, or it was nothing for consumers
     public List<AcquiredRecords> acquire(Demand demand, long readFrom, FetchedRecords read) {
-        ShareGroupSettings settings = services.settings();
-        var terms = new DeliveryTerms(
-                demand.maxRecords(),
-                Math.max(demand.batchSize(), 1),
-                demand.exact(),
-                settings.partitionMaxRecordLocks(key.groupId()),
-                settings.deliveryCountLimit(key.groupId()),
-                lockNanos());
+        DeliveryTerms terms = deliveryTerms(demand);
+        checkSettings();
         density = read.density();
         List<AcquiredRecords> acquired;
         synchronized (this) {
-            if (records == null || over) {
+            if (!(records instanceof InFlightRecords plain) || !delivers()) {
                 return List.of();
             }
             long now = services.time().nanoseconds();
-            acquired = records.acquire(demand.memberId(), readFrom, read.batches(), terms, now);
+            acquired = plain.acquire(demand.memberId(), readFrom, read.batches(), terms, now);
             if (!acquired.isEmpty()) {
                 expireAt(new Lock(demand.memberId(), now + terms.lockNanos()));
-            } else if (records.startOffset() == records.endOffset()) {
+            } else if (plain.startOffset() == plain.endOffset()) {
                 // Nobody will acknowledge anything, and still the group has read all there is.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }
@@ -459,6 +617,17 @@ public final class SharePartition implements PartitionWatcher {
         services.counters().delivered(acquired);
         write();
         return acquired;
+    }
+
+    DeliveryTerms deliveryTerms(Demand demand) {
+        ShareGroupSettings settings = services.settings();
+        return new DeliveryTerms(
+                demand.maxRecords(),
+                Math.max(demand.batchSize(), 1),
+                demand.exact(),
+                settings.partitionMaxRecordLocks(key.groupId()),
+                settings.deliveryCountLimit(key.groupId()),
+                lockNanos());
     }
 
     /// Has it written down that these records are being delivered.
@@ -521,7 +690,7 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     /// Has a change written down, after the letters for what the group gives up by it.
-    private CompletableFuture<Answer> carryOut(Verdict.Accepted accepted, boolean letters) {
+    CompletableFuture<Answer> carryOut(Verdict.Accepted accepted, boolean letters) {
         var answer = new CompletableFuture<Answer>();
         if (!letters || accepted.dead().isEmpty()) {
             writeDown(accepted, answer);
@@ -558,7 +727,8 @@ public final class SharePartition implements PartitionWatcher {
     ///
     /// @return done when that is written down
     CompletableFuture<Answer> release(String memberId) {
-        return unlock((current, terms) -> current.release(memberId, terms));
+        return unlock((current, terms) ->
+                current.release(memberId, terms, services.time().nanoseconds()));
     }
 
     private void expire() {
@@ -572,10 +742,22 @@ public final class SharePartition implements PartitionWatcher {
         });
     }
 
-    private CompletableFuture<Answer> unlock(BiFunction<InFlightRecords, UnlockTerms, Unlocked> how) {
-        var terms = new UnlockTerms(
+    UnlockTerms unlockTerms() {
+        return new UnlockTerms(
                 services.settings().deliveryCountLimit(key.groupId()),
                 services.letters().isWanted(key.groupId()));
+    }
+
+    /// Under the monitor, before [#carryOut].
+    void decided(Verdict.@Nullable Accepted change) {
+        if (change != null) {
+            changesUnderWay++;
+        }
+        services.counters().exhausted(Objects.requireNonNull(records).takeExhausted());
+    }
+
+    private CompletableFuture<Answer> unlock(BiFunction<RecordLedger, UnlockTerms, Unlocked> how) {
+        UnlockTerms terms = unlockTerms();
         var answer = new CompletableFuture<Answer>();
         Unlocked unlocked;
         synchronized (this) {
@@ -583,10 +765,8 @@ public final class SharePartition implements PartitionWatcher {
                 return CompletableFuture.completedFuture(Answer.ACCEPTED);
             }
             unlocked = how.apply(records, terms);
-            if (unlocked.dead() != null) {
-                changesUnderWay++;
-            }
-            services.counters().exhausted(records.takeExhausted());
+            decided(unlocked.dead());
+            reviewQueue();
             if (unlocked.spans().isEmpty()) {
                 answer.complete(Answer.ACCEPTED);
             } else {
@@ -602,7 +782,7 @@ public final class SharePartition implements PartitionWatcher {
     }
 
     /// Under the monitor: looks for locks that have run out at the latest when this one does.
-    private void expireAt(@Nullable Lock lock) {
+    void expireAt(@Nullable Lock lock) {
         if (lock == null || over || (expiry != null && expiry.deadlineNanos() - lock.untilNanos() <= 0)) {
             return;
         }
@@ -637,8 +817,13 @@ public final class SharePartition implements PartitionWatcher {
             long logStart = partition.logStartOffset();
             synchronized (this) {
                 if (records != null) {
-                    records.advanceTo(logStart);
+                    records.advanceTo(logStart, services.time().nanoseconds());
                 }
+                reviewQueue();
+            }
+        } else if (queue != null) {
+            synchronized (this) {
+                reviewQueue();
             }
         }
         tell(bytes);
@@ -648,7 +833,7 @@ public final class SharePartition implements PartitionWatcher {
     @Override
     public void appendedUncommitted(int bytes) {}
 
-    private void tell(int bytes) {
+    void tell(int bytes) {
         for (PartitionWatcher watcher : watchers) {
             watcher.partitionChanged(bytes);
         }

@@ -1,13 +1,21 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions this node leads, as share groups consume them. There is one [SharePartition] for each group and
 /// partition that a session is interested in. Any thread.
 public final class SharePartitions implements AutoCloseable {
+
+    private static final long INSPECTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int INSPECTION_LOOKS = 150;
 
     private final SharePartition.Services services;
     private final ConcurrentHashMap<SharePartition.Key, SharePartition> all = new ConcurrentHashMap<>();
@@ -32,6 +40,62 @@ public final class SharePartitions implements AutoCloseable {
             found.end();
         }
         return null;
+    }
+
+    /// The figures of a group in a partition that this node leads. That loads its state, and keeps a work queue loaded
+    /// for half a minute. Fails with an [ApiException].
+    public CompletableFuture<QueueFigures> inspect(String groupId, Partition partition) {
+        var figures = new CompletableFuture<QueueFigures>();
+        inspect(groupId, partition, null, INSPECTION_LOOKS, figures);
+        return figures;
+    }
+
+    private void inspect(
+            String groupId,
+            Partition partition,
+            @Nullable SharePartition before,
+            int looks,
+            CompletableFuture<QueueFigures> result) {
+        if (before != null && !before.isCurrent()) {
+            before.leave();
+        }
+        SharePartition share = before != null && before.isCurrent() ? before : enter(groupId, partition);
+        if (share == null) {
+            result.completeExceptionally(new ApiException(
+                    Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead " + partition.topicPartition()));
+            return;
+        }
+        share.checkSettings();
+        SharePartition.Answer failure = share.failure();
+        QueueFigures figures = share.queueFigures(looks > 0);
+        if (failure == null && figures == null && looks > 0) {
+            services.timer()
+                    .schedule(
+                            services.time().nanoseconds() + INSPECTION_PAUSE_NANOS,
+                            () -> services.background()
+                                    .execute(() -> inspect(groupId, partition, share, looks - 1, result)));
+            return;
+        }
+        share.leave();
+        if (figures != null) {
+            result.complete(figures);
+        } else {
+            result.completeExceptionally(
+                    failure == null
+                            ? new ApiException(
+                                    Errors.COORDINATOR_NOT_AVAILABLE,
+                                    "the share coordinator has not returned the group's state")
+                            : new ApiException(failure.error(), String.valueOf(failure.message())));
+        }
+    }
+
+    /// Of no more than so many of the work queues that are loaded.
+    public List<QueueFigures> queueFigures(int most) {
+        return all.values().stream()
+                .filter(it -> it.queue() != null)
+                .limit(most)
+                .flatMap(it -> Stream.ofNullable(it.queueFigures(false)))
+                .toList();
     }
 
     public int size() {

@@ -139,6 +139,14 @@ public final class ShareSession {
         return closed ? List.of() : share.acquire(demand, readFrom, read);
     }
 
+    /// The same for a work queue.
+    ///
+    /// @return null if the member gets nothing
+    public synchronized QueuePartition.@Nullable Claim claim(
+            QueuePartition queue, SharePartition.Demand demand, int maxBytes) {
+        return closed ? null : queue.claim(demand, maxBytes);
+    }
+
     /// Null if the member has fetched nothing of it in this session.
     public synchronized @Nullable SharePartition entered(PartitionId id) {
         return entered.get(id);

@@ -6,6 +6,7 @@ import io.moldau.wire.message.ReadShareGroupStateRequestData;
 import io.moldau.wire.message.ReadShareGroupStateResponseData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData;
 import io.moldau.wire.message.WriteShareGroupStateResponseData;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ final class StoredState {
     sealed interface Loaded {
 
         /// @param startOffset -1 if the group has never been here
-        record Found(int stateEpoch, long startOffset, List<RecordRun> runs) implements Loaded {}
+        record Found(int stateEpoch, long startOffset, List<RecordRun> runs, QueueState queue) implements Loaded {}
 
         /// The coordinator cannot be had now.
         record Later(String reason) implements Loaded {}
@@ -43,6 +44,13 @@ final class StoredState {
     /// What is written from now on goes on from a state of that epoch.
     void begin(int epoch) {
         stateEpoch = epoch;
+    }
+
+    /// Whether nobody has reset or deleted the state of a work queue since it was loaded.
+    boolean isSameQueue(Loaded now) {
+        return now instanceof Loaded.Found found
+                && found.stateEpoch() == stateEpoch
+                && found.queue().sequence() > 0;
     }
 
     CompletableFuture<Loaded> read() {
@@ -80,7 +88,15 @@ final class StoredState {
                     RecordState.restored(batch.deliveryState()),
                     batch.deliveryCount()));
         }
-        return new Loaded.Found(it.stateEpoch(), it.startOffset(), runs);
+        try {
+            QueueState queue = QueueState.decode(QueueTag.of(it.unknownTaggedFields()));
+            return new Loaded.Found(it.stateEpoch(), it.startOffset(), runs, queue);
+        } catch (IOException e) {
+            return new Loaded.Failed(
+                    Errors.UNKNOWN_SERVER_ERROR,
+                    "the stored state of the work queue cannot be read (" + e.getMessage()
+                            + "): use the release that wrote it, or reset the group's offsets");
+        }
     }
 
     CompletableFuture<Answer> write(InFlightRecords.Snapshot snapshot) {
@@ -92,17 +108,19 @@ final class StoredState {
                     .setDeliveryState(run.state().id())
                     .setDeliveryCount((short) run.deliveryCount()));
         }
+        var data = new WriteShareGroupStateRequestData.PartitionData()
+                .setPartition(key.partition())
+                .setStateEpoch(stateEpoch)
+                .setLeaderEpoch(leaderEpoch)
+                .setStartOffset(snapshot.startOffset())
+                .setDeliveryCompleteCount(snapshot.doneAboveStart())
+                .setStateBatches(batches);
+        QueueTag.put(snapshot.queue(), data::addUnknownTaggedField);
         return state.write(new WriteShareGroupStateRequestData()
                         .setGroupId(key.groupId())
                         .setTopics(List.of(new WriteShareGroupStateRequestData.WriteStateData()
                                 .setTopicId(key.topicId())
-                                .setPartitions(List.of(new WriteShareGroupStateRequestData.PartitionData()
-                                        .setPartition(key.partition())
-                                        .setStateEpoch(stateEpoch)
-                                        .setLeaderEpoch(leaderEpoch)
-                                        .setStartOffset(snapshot.startOffset())
-                                        .setDeliveryCompleteCount(snapshot.doneAboveStart())
-                                        .setStateBatches(batches))))))
+                                .setPartitions(List.of(data)))))
                 .thenApply(StoredState::written);
     }
 

@@ -53,7 +53,7 @@ class InFlightRecordsTest {
     private void settle(String member, Acknowledgement... acknowledgements) {
         Verdict verdict = records.acknowledge(member, List.of(acknowledgements), ACKNOWLEDGE, 0);
         assertThat(verdict).isInstanceOf(Verdict.Accepted.class);
-        records.complete((Verdict.Accepted) verdict, true);
+        records.complete((Verdict.Accepted) verdict, true, 0);
     }
 
     private Errors refusal(String member, Acknowledgement... acknowledgements) {
@@ -126,7 +126,7 @@ class InFlightRecordsTest {
         Snapshot snapshot = records.snapshot(accepted.spans());
         assertThat(snapshot.startOffset()).isEqualTo(5);
         assertThat(snapshot.runs()).isEmpty();
-        records.complete(accepted, false);
+        records.complete(accepted, false, 0);
         assertThat(refusal("a", all(0, 9, 1))).as("still the member's").isEqualTo(Errors.NONE);
     }
 
@@ -189,9 +189,9 @@ class InFlightRecordsTest {
         assertThat(records.nextOffset()).isEqualTo(10);
         records.lettersWritten(accepted);
         assertThat(records.snapshot(accepted.spans()).startOffset()).isEqualTo(5);
-        records.complete(accepted, true);
+        records.complete(accepted, true, 0);
         records.lettersWritten(expired);
-        records.complete(expired, true);
+        records.complete(expired, true, 0);
         assertThat(records.startOffset()).isEqualTo(10);
     }
 
@@ -210,10 +210,10 @@ class InFlightRecordsTest {
     @Test
     void followsTheLogsStart() {
         acquire("a", TERMS, batch(0, 9));
-        records.advanceTo(4);
+        records.advanceTo(4, 0);
         settle("a", all(0, 9, 1));
         assertThat(records.startOffset()).isEqualTo(10);
-        records.advanceTo(50);
+        records.advanceTo(50, 0);
         assertThat(records.nextOffset()).isEqualTo(50);
         assertThat(acquire("a", TERMS, batch(50, 51))).containsExactly(new AcquiredRecords(50, 51, 1));
     }
@@ -239,7 +239,7 @@ class InFlightRecordsTest {
         acquire("b", TERMS, batch(0, 2));
         settle("b", all(2, 2, 2));
         acquire("b", TERMS, batch(0, 2));
-        var spans = records.release("b", new UnlockTerms(3, false)).spans();
+        var spans = records.release("b", new UnlockTerms(3, false), 0).spans();
         assertThat(records.snapshot(spans).runs()).containsExactly(RecordRun.settled(2, 2, RecordState.ARCHIVED, 3));
     }
 
@@ -357,7 +357,7 @@ class InFlightRecordsTest {
                     expire();
                 }
                 case 10 -> {
-                    List<Span> spans = records.release(member, UNLOCK).spans();
+                    List<Span> spans = records.release(member, UNLOCK, 0).spans();
                     store.write(records.snapshot(spans));
                     freed(spans);
                 }
@@ -458,7 +458,7 @@ class InFlightRecordsTest {
                         .toList()));
             }
             open.forEach((accepted, acknowledgements) -> {
-                records.complete(accepted, written);
+                records.complete(accepted, written, 0);
                 if (written) {
                     Acknowledgement it = acknowledgements.getFirst();
                     for (long offset = it.first(); offset <= it.last(); offset++) {

@@ -10,6 +10,17 @@ public final class TestShareSettings implements ShareGroupSettings {
     public volatile boolean isReadCommitted;
     public volatile boolean isRenewAllowed = true;
     public volatile boolean isDeliveryCountStrict;
+    public volatile QueueSettings queue = QueueSettings.NONE;
+
+    @Override
+    public QueueSettings queue(String groupId, String topic) {
+        return queue;
+    }
+
+    @Override
+    public Object revision() {
+        return queue;
+    }
 
     @Override
     public OffsetReset offsetReset(String groupId) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestRouter;

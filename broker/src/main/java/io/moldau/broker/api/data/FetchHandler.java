@@ -2,6 +2,7 @@ package io.moldau.broker.api.data;
 
 import io.moldau.broker.quota.Allowance;
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.MemorySource;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestContext;

@@ -2,6 +2,7 @@ package io.moldau.broker.api.data;
 
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;

@@ -2,6 +2,7 @@ package io.moldau.broker.api.data;
 
 import io.moldau.broker.delayed.Deadlines.Deadline;
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -9,6 +10,7 @@ import io.moldau.broker.replica.PartitionWatcher;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.share.AcquiredRecords;
 import io.moldau.broker.share.FetchedRecords;
+import io.moldau.broker.share.QueuePartition;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartition.Answer;
@@ -74,7 +76,13 @@ final class PendingShareFetch implements PartitionWatcher {
     private static final int SMALL_READ_BYTES = 64 << 10;
 
     /// A partition that may have something for the group.
-    private record Source(PartitionId id, SharePartition share, long from) {}
+    ///
+    /// @param queue if the group is a work queue, which chooses its records itself
+    private record Source(
+            PartitionId id,
+            SharePartition share,
+            long from,
+            @Nullable QueuePartition queue) {}
 
     private record Read(Source source, FetchedRecords records, int bytes) {}
 
@@ -278,9 +286,10 @@ final class PendingShareFetch implements PartitionWatcher {
                 if (watching && watched.add(share)) {
                     share.watch(this);
                 }
-                long from = share.nextOffset();
-                if (from >= 0 && from < readableEnd(share.partition())) {
-                    sources.add(new Source(id, share, from));
+                QueuePartition queue = share.queue();
+                long from = queue == null ? share.nextOffset() : -1;
+                if (queue == null ? from >= 0 && from < readableEnd(share.partition()) : queue.hasReady()) {
+                    sources.add(new Source(id, share, from, queue));
                 }
             } catch (ApiException e) {
                 answer.failed(id, e.error(), e.getMessage());
@@ -318,7 +327,9 @@ final class PendingShareFetch implements PartitionWatcher {
     }
 
     private static boolean isCold(List<Source> sources) {
-        return sources.stream().anyMatch(source -> !source.share().partition().isHot(source.from()));
+        return sources.stream()
+                .anyMatch(source ->
+                        source.queue() == null && !source.share().partition().isHot(source.from()));
     }
 
     // --- reading and locking ---
@@ -340,6 +351,19 @@ final class PendingShareFetch implements PartitionWatcher {
             if (left <= 0 || needsReader || (loaded > 0 && loaded >= terms.maxBytes())) {
                 break;
             }
+            QueuePartition queue = source.queue();
+            if (queue != null) {
+                needsReader = onEventLoop;
+                QueuePartition.Claim claim = onEventLoop
+                        ? null
+                        : session.claim(queue, demand(left), Math.clamp(terms.maxBytes() - loaded, 1, READ_BYTES));
+                if (claim != null) {
+                    QueuePartition.Delivered delivered = queue.read(claim);
+                    loaded += delivered.records().sizeInBytes();
+                    left -= deliver(source, delivered);
+                }
+                continue;
+            }
             int enough = Math.clamp(source.share().bytesFor(left), SMALL_READ_BYTES, READ_BYTES);
             Read read = read(source, Math.clamp(terms.maxBytes() - loaded, 0, enough), loaded == 0, onEventLoop);
             if (read != null && isDeliverable(read, onEventLoop)) {
@@ -357,6 +381,9 @@ final class PendingShareFetch implements PartitionWatcher {
         }
         long total = 0;
         for (Source source : sources) {
+            if (source.queue() != null) {
+                return true;
+            }
             if (!(locate(source, terms.maxBytes(), true) instanceof PartitionRead.Data data)) {
                 return true; // the read tells what is wrong
             }
@@ -446,18 +473,32 @@ final class PendingShareFetch implements PartitionWatcher {
     /// @return how many records the member got
     private int acquire(Read read, int most) {
         Source source = read.source();
-        Demand demand = terms.demand();
-        List<AcquiredRecords> acquired = session.acquire(
-                source.share(),
-                new Demand(demand.memberId(), most, demand.batchSize(), demand.exact()),
-                source.from(),
-                read.records());
+        List<AcquiredRecords> acquired = session.acquire(source.share(), demand(most), source.from(), read.records());
         if (acquired.isEmpty()) {
             read.records().release();
             return 0;
         }
         RecordBytes records = read.records()
                 .between(acquired.getFirst().first(), acquired.getLast().last());
+        return deliver(source, records, acquired);
+    }
+
+    private Demand demand(int most) {
+        Demand demand = terms.demand();
+        return new Demand(demand.memberId(), most, demand.batchSize(), demand.exact());
+    }
+
+    private int deliver(Source source, QueuePartition.Delivered delivered) {
+        if (!delivered.acquired().isEmpty()) {
+            return deliver(source, delivered.records(), delivered.acquired());
+        }
+        if (delivered.failure() != null) {
+            answer.failed(source.id(), Errors.KAFKA_STORAGE_ERROR, delivered.failure());
+        }
+        return 0;
+    }
+
+    private int deliver(Source source, RecordBytes records, List<AcquiredRecords> acquired) {
         answer.acquired(source.id(), records, acquired);
         if (services.settings().isDeliveryCountStrict()) {
             counted.put(source.id(), source.share().countDelivery(acquired));

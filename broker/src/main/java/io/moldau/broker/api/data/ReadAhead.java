@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.replica.FileReads;
 import io.moldau.log.LogSlice;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

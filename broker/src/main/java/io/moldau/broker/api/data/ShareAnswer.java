@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.share.AcquiredRecords;
 import io.moldau.broker.share.SharePartition.Answer;

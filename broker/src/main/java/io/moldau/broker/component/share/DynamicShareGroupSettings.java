@@ -2,7 +2,10 @@ package io.moldau.broker.component.share;
 
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupConfigKeys;
+import io.moldau.broker.config.HeaderFilter;
 import io.moldau.broker.config.MoldauKeys;
+import io.moldau.broker.config.QueueKeys;
+import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.common.config.ConfigKey;
 import io.moldau.metadata.image.MetadataImage;
@@ -53,6 +56,26 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
     public boolean isDeliveryCountStrict() {
         return resolver.ofBroker(
                 MoldauKeys.SHARE_STRICT_DELIVERY_COUNT, image.get().configs());
+    }
+
+    @Override
+    public QueueSettings queue(String groupId, String topic) {
+        return new QueueSettings(
+                resolver.ofTopic(QueueKeys.HEADERS, topic, image.get().configs()),
+                new QueueSettings.Backoff(
+                        ofGroup(QueueKeys.BACKOFF_MS, groupId),
+                        ofGroup(QueueKeys.BACKOFF_MAX_MS, groupId),
+                        ofGroup(QueueKeys.BACKOFF_MULTIPLIER, groupId),
+                        ofGroup(QueueKeys.BACKOFF_JITTER, groupId)),
+                ofGroup(QueueKeys.TTL_MS, groupId),
+                ofGroup(QueueKeys.DEAD_LETTER_EXPIRED, groupId),
+                ofGroup(QueueKeys.ORDER, groupId).equals("key"),
+                HeaderFilter.parse(ofGroup(QueueKeys.FILTER, groupId)));
+    }
+
+    @Override
+    public Object revision() {
+        return image.get().configs();
     }
 
     private int inEffect(ConfigKey<Integer> key, String groupId) {

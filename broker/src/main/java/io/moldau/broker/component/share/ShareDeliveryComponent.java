@@ -6,6 +6,7 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.GroupKeys;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.DeadLetterTopic;
+import io.moldau.broker.share.QueuePartition;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.broker.share.ShareGroupState;
@@ -39,7 +40,19 @@ public final class ShareDeliveryComponent implements Component {
                 .opened(
                         "share partitions",
                         new SharePartitions(new SharePartition.Services(
-                                state, settings, letters, counters, node.time(), node.timer(), node.background())));
+                                state,
+                                settings,
+                                letters,
+                                counters,
+                                node.time(),
+                                node.timer(),
+                                node.background(),
+                                new QueuePartition.Services(
+                                        node.platform().memory().share(MemoryUse.QUEUE_WINDOWS),
+                                        node.platform().memory().share(MemoryUse.DELAYED_RECORDS),
+                                        node.platform().buffers(),
+                                        node.platform().random(),
+                                        counters))));
         this.sessions = node.closings()
                 .opened(
                         "share sessions",

@@ -6,6 +6,7 @@ import io.moldau.broker.coordinator.share.generated.ShareSnapshotKey;
 import io.moldau.broker.coordinator.share.generated.ShareSnapshotValue;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateKey;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
+import io.moldau.broker.share.QueueTag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,47 +22,47 @@ final class ShareRecords {
 
     /// The whole state. Only its epochs, offsets, batches and times are written.
     static CoordinatorRecord snapshot(SharePartitionKey key, ShareState state) {
-        return CoordinatorRecord.of(
-                SNAPSHOT,
-                snapshotKey(key),
-                new ShareSnapshotValue()
-                        .setSnapshotEpoch(state.snapshotEpoch())
-                        .setStateEpoch(state.stateEpoch())
-                        .setLeaderEpoch(state.leaderEpoch())
-                        .setStartOffset(state.startOffset())
-                        .setDeliveryCompleteCount(state.deliveryCompleteCount())
-                        .setCreateTimestamp(state.createdMs())
-                        .setWriteTimestamp(state.writtenMs())
-                        .setStateBatches(state.batches().stream()
-                                .map(batch -> new ShareSnapshotValue.StateBatch()
-                                        .setFirstOffset(batch.first())
-                                        .setLastOffset(batch.last())
-                                        .setDeliveryState(batch.state())
-                                        .setDeliveryCount(batch.deliveries()))
-                                .toList()),
-                VERSION);
+        var value = new ShareSnapshotValue()
+                .setSnapshotEpoch(state.snapshotEpoch())
+                .setStateEpoch(state.stateEpoch())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setStartOffset(state.startOffset())
+                .setDeliveryCompleteCount(state.deliveryCompleteCount())
+                .setCreateTimestamp(state.createdMs())
+                .setWriteTimestamp(state.writtenMs())
+                .setStateBatches(state.batches().stream()
+                        .map(batch -> new ShareSnapshotValue.StateBatch()
+                                .setFirstOffset(batch.first())
+                                .setLastOffset(batch.last())
+                                .setDeliveryState(batch.state())
+                                .setDeliveryCount(batch.deliveries()))
+                        .toList());
+        QueueTag.put(state.queue(), value::addUnknownTaggedField);
+        return CoordinatorRecord.of(SNAPSHOT, snapshotKey(key), value, VERSION);
     }
 
     /// What changes.
     static CoordinatorRecord update(SharePartitionKey key, int snapshotEpoch, Progress progress) {
+        var value = new ShareUpdateValue()
+                .setSnapshotEpoch(snapshotEpoch)
+                .setLeaderEpoch(progress.leaderEpoch())
+                .setStartOffset(progress.startOffset())
+                .setDeliveryCompleteCount(progress.deliveryCompleteCount())
+                .setStateBatches(progress.batches().stream()
+                        .map(batch -> new ShareUpdateValue.StateBatch()
+                                .setFirstOffset(batch.first())
+                                .setLastOffset(batch.last())
+                                .setDeliveryState(batch.state())
+                                .setDeliveryCount(batch.deliveries()))
+                        .toList());
+        QueueTag.put(progress.queue(), value::addUnknownTaggedField);
         return CoordinatorRecord.of(
                 UPDATE,
                 new ShareUpdateKey()
                         .setGroupId(key.groupId())
                         .setTopicId(key.topicId())
                         .setPartition(key.partition()),
-                new ShareUpdateValue()
-                        .setSnapshotEpoch(snapshotEpoch)
-                        .setLeaderEpoch(progress.leaderEpoch())
-                        .setStartOffset(progress.startOffset())
-                        .setDeliveryCompleteCount(progress.deliveryCompleteCount())
-                        .setStateBatches(progress.batches().stream()
-                                .map(batch -> new ShareUpdateValue.StateBatch()
-                                        .setFirstOffset(batch.first())
-                                        .setLastOffset(batch.last())
-                                        .setDeliveryState(batch.state())
-                                        .setDeliveryCount(batch.deliveries()))
-                                .toList()),
+                value,
                 VERSION);
     }
 
@@ -100,7 +101,8 @@ final class ShareRecords {
                         .toList(),
                 value.createTimestamp(),
                 value.writeTimestamp(),
-                0);
+                0,
+                QueueTag.of(value.unknownTaggedFields()));
     }
 
     /// @param before what was remembered; null if the snapshot the update goes on from is gone
@@ -112,7 +114,8 @@ final class ShareRecords {
                 value.stateBatches().stream()
                         .map(batch -> new StateBatch(
                                 batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()))
-                        .toList());
+                        .toList(),
+                QueueTag.of(value.unknownTaggedFields()));
         var base = before == null
                 ? new ShareState(
                         value.snapshotEpoch(),

@@ -1,5 +1,7 @@
 package io.moldau.broker.coordinator.share;
 
+import com.google.protobuf.ByteString;
+import io.moldau.broker.share.QueueTag;
 import java.util.List;
 
 /// What a share group remembers of one partition.
@@ -14,6 +16,7 @@ import java.util.List;
 /// @param createdMs when the last snapshot was written because the state had changed
 /// @param writtenMs when the last snapshot was written
 /// @param updates since the last snapshot
+/// @param queue what a work queue stores besides ([QueueTag]); empty for a plain group
 record ShareState(
         int snapshotEpoch,
         int stateEpoch,
@@ -24,7 +27,34 @@ record ShareState(
         List<StateBatch> batches,
         long createdMs,
         long writtenMs,
-        int updates) {
+        int updates,
+        ByteString queue) {
+
+    /// Of a plain group.
+    ShareState(
+            int snapshotEpoch,
+            int stateEpoch,
+            int leaderEpoch,
+            int highestLeaderEpoch,
+            long startOffset,
+            int deliveryCompleteCount,
+            List<StateBatch> batches,
+            long createdMs,
+            long writtenMs,
+            int updates) {
+        this(
+                snapshotEpoch,
+                stateEpoch,
+                leaderEpoch,
+                highestLeaderEpoch,
+                startOffset,
+                deliveryCompleteCount,
+                batches,
+                createdMs,
+                writtenMs,
+                updates,
+                ByteString.EMPTY);
+    }
 
     static final long NO_OFFSET = -1L;
     static final int NO_COUNT = -1;
@@ -32,7 +62,13 @@ record ShareState(
     /// What the partition's leader has to say.
     ///
     /// @param leaderEpoch the state's from here on
-    record Progress(int leaderEpoch, long startOffset, int deliveryCompleteCount, List<StateBatch> batches) {}
+    /// @param queue empty leaves it as it is
+    record Progress(
+            int leaderEpoch, long startOffset, int deliveryCompleteCount, List<StateBatch> batches, ByteString queue) {
+        Progress(int leaderEpoch, long startOffset, int deliveryCompleteCount, List<StateBatch> batches) {
+            this(leaderEpoch, startOffset, deliveryCompleteCount, batches, ByteString.EMPTY);
+        }
+    }
 
     /// The same words, as they count here: the start offset does not go back, and how many records are dealt with
     /// goes with the offset it was counted from.
@@ -43,7 +79,12 @@ record ShareState(
         } else if (said.startOffset() < startOffset) {
             count = deliveryCompleteCount;
         }
-        return new Progress(said.leaderEpoch(), Math.max(said.startOffset(), startOffset), count, said.batches());
+        return new Progress(
+                said.leaderEpoch(),
+                Math.max(said.startOffset(), startOffset),
+                count,
+                said.batches(),
+                QueueTag.isNewer(said.queue(), queue) ? said.queue() : ByteString.EMPTY);
     }
 
     /// With an update that was written.
@@ -61,7 +102,8 @@ record ShareState(
                 StateBatch.merge(batches, said.batches(), start),
                 createdMs,
                 writtenMs,
-                updates + 1);
+                updates + 1,
+                said.queue().isEmpty() ? queue : said.queue());
     }
 
     /// As the next snapshot has it.
@@ -76,6 +118,7 @@ record ShareState(
                 batches,
                 created,
                 written,
-                0);
+                0,
+                queue);
     }
 }

@@ -16,6 +16,7 @@ import io.moldau.broker.coordinator.share.generated.ShareSnapshotKey;
 import io.moldau.broker.coordinator.share.generated.ShareSnapshotValue;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateKey;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
+import io.moldau.broker.share.QueueTag;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -73,7 +74,9 @@ final class ShareStateShard implements CoordinatorShard {
         this.states = new TimelineMap<>(
                 timeline,
                 TimelineMap.weighing(
-                        memory, (key, state) -> weight(key, state.batches().size())));
+                        memory,
+                        (key, state) -> weight(key, state.batches().size())
+                                + state.queue().size()));
         this.config = config;
         this.partitions = partitions;
         this.prune = prune;
@@ -166,8 +169,12 @@ final class ShareStateShard implements CoordinatorShard {
         var batches = question.stateBatches().stream()
                 .map(it -> new StateBatch(it.firstOffset(), it.lastOffset(), it.deliveryState(), it.deliveryCount()))
                 .toList();
-        var progress =
-                new Progress(state.leaderEpoch(), question.startOffset(), question.deliveryCompleteCount(), batches);
+        var progress = new Progress(
+                state.leaderEpoch(),
+                question.startOffset(),
+                question.deliveryCompleteCount(),
+                batches,
+                QueueTag.of(question.unknownTaggedFields()));
         return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), record(key, state, progress, nowMs));
     }
 
@@ -194,6 +201,7 @@ final class ShareStateShard implements CoordinatorShard {
                                 .setDeliveryState(batch.state())
                                 .setDeliveryCount(batch.deliveries()))
                         .toList());
+        QueueTag.put(state.queue(), told::addUnknownTaggedField);
         var record = state.highestLeaderEpoch() == question.leaderEpoch()
                 ? null
                 : record(
@@ -256,7 +264,8 @@ final class ShareStateShard implements CoordinatorShard {
                             progress.leaderEpoch(),
                             progress.startOffset(),
                             progress.deliveryCompleteCount(),
-                            StateBatch.merge(List.of(), progress.batches(), progress.startOffset())));
+                            StateBatch.merge(List.of(), progress.batches(), progress.startOffset()),
+                            progress.queue()));
         }
         return ShareRecords.snapshot(key, state.with(progress).rewritten(nowMs, nowMs));
     }

@@ -16,6 +16,8 @@ record StateBatch(long first, long last, byte state, short deliveries) {
     private static final Comparator<StateBatch> BY_AGE =
             Comparator.comparingInt(StateBatch::deliveries).thenComparingInt(StateBatch::state);
 
+    private static final int MANY = 16;
+
     private StateBatch between(long from, long to) {
         return new StateBatch(from, to, state, deliveries);
     }
@@ -29,6 +31,61 @@ record StateBatch(long first, long last, byte state, short deliveries) {
     ///
     /// @param startOffset -1 for none
     static List<StateBatch> merge(List<StateBatch> before, List<StateBatch> added, long startOffset) {
+        return before.size() < MANY || !isOrdered(before)
+                ? mergeAll(before, added, startOffset)
+                : mergeTouched(before, added, startOffset);
+    }
+
+    private static boolean isOrdered(List<StateBatch> batches) {
+        for (int i = 1; i < batches.size(); i++) {
+            if (batches.get(i).first <= batches.get(i - 1).last) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// A work queue may have thousands of batches, of which a write changes a few.
+    private static List<StateBatch> mergeTouched(List<StateBatch> before, List<StateBatch> added, long startOffset) {
+        List<StateBatch> news = mergeAll(List.of(), added, startOffset);
+        var merged = new ArrayList<StateBatch>(before.size() + 2 * news.size());
+        int next = 0;
+        long from = startOffset;
+        for (StateBatch old : before) {
+            from = Math.max(from, old.first);
+            while (from <= old.last) {
+                StateBatch young = next < news.size() ? news.get(next) : null;
+                while (young != null
+                        && young.first < from
+                        && (merged.isEmpty() || merged.getLast().last < Math.min(young.last, from - 1))) {
+                    long begin = merged.isEmpty() ? young.first : Math.max(young.first, merged.getLast().last + 1);
+                    append(merged, young.between(begin, Math.min(young.last, from - 1)));
+                    young = young.last >= from ? young : ++next < news.size() ? news.get(next) : null;
+                }
+                boolean overlaps = young != null && young.first <= from;
+                long to = young == null ? old.last : Math.min(old.last, overlaps ? young.last : young.first - 1);
+                StateBatch winner = young != null && overlaps && BY_AGE.compare(young, old) > 0 ? young : old;
+                append(merged, from == winner.first && to == winner.last ? winner : winner.between(from, to));
+                next += young != null && young.last == to ? 1 : 0;
+                from = to + 1;
+            }
+        }
+        for (StateBatch young : news.subList(next, news.size())) {
+            append(merged, young.between(Math.max(young.first, from), young.last));
+        }
+        return List.copyOf(merged);
+    }
+
+    private static void append(List<StateBatch> merged, StateBatch batch) {
+        var previous = merged.isEmpty() ? null : merged.getLast();
+        if (previous != null && previous.last + 1 == batch.first && previous.says(batch)) {
+            merged.set(merged.size() - 1, previous.between(previous.first, batch.last));
+        } else {
+            merged.add(batch);
+        }
+    }
+
+    static List<StateBatch> mergeAll(List<StateBatch> before, List<StateBatch> added, long startOffset) {
         var all = new ArrayList<StateBatch>(before.size() + added.size());
         all.addAll(before);
         all.addAll(added);
@@ -40,14 +97,7 @@ record StateBatch(long first, long last, byte state, short deliveries) {
             }
         }
         var merged = new ArrayList<StateBatch>(latest.size());
-        for (var batch : latest.values()) {
-            var previous = merged.isEmpty() ? null : merged.getLast();
-            if (previous != null && previous.last + 1 == batch.first && previous.says(batch)) {
-                merged.set(merged.size() - 1, previous.between(previous.first, batch.last));
-            } else {
-                merged.add(batch);
-            }
-        }
+        latest.values().forEach(batch -> append(merged, batch));
         return List.copyOf(merged);
     }
 

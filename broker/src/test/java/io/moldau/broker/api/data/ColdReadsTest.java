@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.request.ColdReadCredit;
 import io.moldau.wire.protocol.FileRecords;
 import java.io.EOFException;

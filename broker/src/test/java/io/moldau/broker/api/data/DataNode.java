@@ -23,6 +23,7 @@ import io.moldau.broker.request.RequestMetrics;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.KeptLetters;
 import io.moldau.broker.share.MemoryShareState;
+import io.moldau.broker.share.QueuePartition;
 import io.moldau.broker.share.ShareCounters;
 import io.moldau.broker.share.SharePartition;
 import io.moldau.broker.share.SharePartitions;
@@ -33,6 +34,8 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.memory.MemoryBudget;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
 import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.common.time.SystemTime;
 import io.moldau.common.time.Time;
@@ -186,8 +189,15 @@ public final class DataNode implements AutoCloseable {
         sessions = new FetchSessions(sessionSlots, random);
         RequestRouter.Builder router = RequestRouter.builder().metrics(metrics);
         timer = new TimerThread("data-node-timer", time, faults);
+        var counters = new ShareCounters();
+        var queues = new QueuePartition.Services(
+                MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS),
+                MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS),
+                memory,
+                new Random(1),
+                counters);
         sharePartitions = new SharePartitions(new SharePartition.Services(
-                shareState, shareSettings, letters, new ShareCounters(), time, timer, diskThreads));
+                shareState, shareSettings, letters, counters, time, timer, diskThreads, queues));
         shareSessions = new ShareSessions(sessionSlots, sharePartitions);
         var services = new DataApis.Services(
                 partitions,

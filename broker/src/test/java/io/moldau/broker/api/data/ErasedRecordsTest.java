@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.replica.AppendTerms;
 import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.RecordParts;

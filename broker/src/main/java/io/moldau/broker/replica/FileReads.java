@@ -1,7 +1,5 @@
-package io.moldau.broker.api.data;
+package io.moldau.broker.replica;
 
-import io.moldau.broker.replica.MemorySource;
-import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.Sendfile;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.wire.protocol.BufferRecords;
@@ -15,27 +13,27 @@ import java.nio.ByteBuffer;
 
 /// Makes records in files ready to be sent without waiting for the disk. Called where waiting is allowed, or where
 /// none is expected.
-final class FileReads {
+public final class FileReads {
 
     /// The system's null device.
     private static final File NOWHERE = ProcessBuilder.Redirect.DISCARD.file();
 
     private final MemorySource memory;
 
-    FileReads(MemorySource memory) {
+    public FileReads(MemorySource memory) {
         this.memory = memory;
     }
 
     /// The same records: in memory if they are few, else still in the file. Takes over the reference.
     ///
     /// @param loaded bytes of the same response that are in memory already
-    RecordBytes inMemoryIfFew(RecordBytes records, long loaded) throws IOException {
+    public RecordBytes inMemoryIfFew(RecordBytes records, long loaded) throws IOException {
         int size = records.sizeInBytes();
         return size == 0 || Sendfile.isBetter(size, loaded) ? records : inMemory(records);
     }
 
     /// The same records in memory, however many. Takes over the reference.
-    RecordBytes inMemory(RecordBytes records) throws IOException {
+    public RecordBytes inMemory(RecordBytes records) throws IOException {
         if (!(records instanceof FileRecords file)) {
             return records;
         }
@@ -66,7 +64,7 @@ final class FileReads {
 
     /// Brings all of the region into the page cache, without copying it. To read a byte here and there would not do:
     /// Linux takes that for random access, and loads just those pages.
-    static void prefetch(FileRecords file) throws IOException {
+    public static void prefetch(FileRecords file) throws IOException {
         try (var nowhere = new FileOutputStream(NOWHERE)) {
             long end = file.position() + file.sizeInBytes();
             for (long at = file.position(); at < end; ) {
@@ -80,7 +78,7 @@ final class FileReads {
     }
 
     /// Gives records back that are not sent after all.
-    static void release(RecordBytes records) {
+    public static void release(RecordBytes records) {
         switch (records) {
             case RecordParts several -> several.parts().forEach(FileReads::release);
             case BufferRecords inMemory -> inMemory.release();
@@ -91,7 +89,7 @@ final class FileReads {
 
     /// Whether a response that is sent from that many files may have another. Each stays open until the client has
     /// read it, and one slow client must not hold the descriptors that all others need.
-    boolean maySendMore(int files) {
+    public boolean maySendMore(int files) {
         return files < DescriptorBudget.ofProcess().limit(DescriptorBudget.Use.SEGMENTS) / 16;
     }
 }

@@ -1,0 +1,210 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.share.DueIndex.Place;
+import io.moldau.common.memory.MemoryShare;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The records of a work queue that wait for their due time. Pure; owned by [QueueRecords].
+///
+/// They leave in the order of due time and offset, so a cursor says which have left, and the rest can be read from the
+/// log again. That happens after a load, and for those that did not fit into memory. None leaves meanwhile, or the
+/// cursor could pass one that has not been read yet.
+final class DelayedRecords {
+
+    private static final Place FIRST = new Place(-1, -1);
+    private static final Place LAST = new Place(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /// A record that had left, and was not finished when the state was stored.
+    record Reopened(RecordFacts facts, int deliveries) {}
+
+    private final MemoryShare memory;
+    private final DueIndex index;
+    private final long from;
+    private final long storedEnd;
+    private final TreeMap<Long, Integer> storedOpen;
+    private final List<Reopened> reopened = new ArrayList<>();
+    private Place cursor;
+
+    /// Records from here on are only counted.
+    private Place horizon = LAST;
+
+    private long evicted;
+
+    /// No record below is evicted or still to be read again.
+    private long lowestOutside;
+
+    private long rescanPosition;
+    private long rescanEnd;
+
+    /// @param logEnd after an unclean election the log may end before what was stored
+    DelayedRecords(QueueState.Delays stored, long start, long logEnd, MemoryShare memory) {
+        this.memory = memory;
+        this.index = new DueIndex(memory);
+        this.from = Math.min(stored.from(), logEnd);
+        this.storedEnd = Math.min(stored.end(), logEnd);
+        this.cursor = new Place(stored.cursorMs(), stored.cursorOffset());
+        this.rescanPosition = Math.max(Math.max(stored.lowest(), from), start);
+        this.rescanEnd = storedEnd;
+        this.lowestOutside = isRescanning() ? rescanPosition : Long.MAX_VALUE;
+        this.storedOpen = new TreeMap<>(isRescanning() ? stored.open().subMap(rescanPosition, rescanEnd) : Map.of());
+    }
+
+    /// The state of a group that follows due times from that offset on.
+    static QueueState.Delays beginningAt(long offset) {
+        return new QueueState.Delays(offset, offset, offset, FIRST.dueMs(), FIRST.offset(), new TreeMap<>());
+    }
+
+    /// Whether this decides about the record, and not Kafka's state.
+    boolean governs(RecordFacts record) {
+        return record.isDelayed() && record.offset() >= from;
+    }
+
+    /// Below it, the governed records come from the rescan.
+    long storedEnd() {
+        return storedEnd;
+    }
+
+    /// @return false if the cursor has passed the record, so that it cannot wait here
+    boolean add(RecordFacts record) {
+        if (cursor.compareTo(record) >= 0) {
+            return false;
+        }
+        while (horizon.compareTo(record) > 0) {
+            if (index.add(record)) {
+                return true;
+            }
+            evictLaterHalf();
+        }
+        evicted++;
+        lowestOutside = Math.min(lowestOutside, record.offset());
+        return true;
+    }
+
+    private void evictLaterHalf() {
+        Place middle = index.middle();
+        lowestOutside = Math.min(lowestOutside, index.lowestOffset());
+        int removed = index.removeIf(
+                (dueMs, offset) -> DueIndex.compare(dueMs, offset, middle.dueMs(), middle.offset()) >= 0);
+        horizon = middle;
+        evicted += removed;
+        memory.countEvictions(removed);
+    }
+
+    boolean isRescanning() {
+        return rescanPosition < rescanEnd;
+    }
+
+    long rescanPosition() {
+        return rescanPosition;
+    }
+
+    long rescanEnd() {
+        return rescanEnd;
+    }
+
+    /// Begins to read the evicted records again if they are next.
+    ///
+    /// @param scanned up to where the log has been read
+    void refillIfEmpty(long scanned) {
+        if (!horizon.equals(LAST) && index.size() == 0 && !isRescanning()) {
+            horizon = LAST;
+            evicted = 0;
+            rescanPosition = lowestOutside;
+            rescanEnd = Math.max(storedEnd, scanned);
+            lowestOutside = isRescanning() ? lowestOutside : Long.MAX_VALUE;
+        }
+    }
+
+    void rescanned(RecordFacts.Scan scan) {
+        if (!isRescanning() || scan.from() != rescanPosition) {
+            return;
+        }
+        for (RecordFacts record : scan.records()) {
+            Integer deliveries = storedOpen.get(record.offset());
+            if (deliveries != null) {
+                reopened.add(new Reopened(record, deliveries));
+            } else {
+                var _ = add(record);
+            }
+        }
+        moveRescan(scan.end());
+    }
+
+    private void moveRescan(long position) {
+        rescanPosition = position;
+        if (!isRescanning() && horizon.equals(LAST)) {
+            lowestOutside = Long.MAX_VALUE;
+        }
+    }
+
+    /// In the order in which they had left; empty until the rescan has ended.
+    List<Reopened> takeReopened() {
+        if (isRescanning() || storedOpen.isEmpty()) {
+            return List.of();
+        }
+        List<Reopened> all = reopened.stream()
+                .sorted(Comparator.comparing(
+                        it -> new Place(it.facts().dueMs(), it.facts().offset())))
+                .toList();
+        reopened.clear();
+        storedOpen.clear();
+        return all;
+    }
+
+    /// [Long#MAX_VALUE] if none can leave.
+    long firstDueMs() {
+        return isRescanning() ? Long.MAX_VALUE : index.firstDueMs();
+    }
+
+    RecordFacts removeFirst() {
+        RecordFacts first = index.removeFirst();
+        cursor = new Place(first.dueMs(), first.offset());
+        return first;
+    }
+
+    long size() {
+        return index.size() + evicted;
+    }
+
+    long countDue(long nowMs) {
+        return index.countDue(nowMs);
+    }
+
+    boolean isEmpty() {
+        return size() == 0 && !isRescanning() && storedOpen.isEmpty();
+    }
+
+    /// No record below is here; [Long#MAX_VALUE] if there is none.
+    long lowestOffset() {
+        long lowest = Math.min(lowestOutside, index.lowestOffset());
+        return storedOpen.isEmpty() ? lowest : Math.min(lowest, storedOpen.firstKey());
+    }
+
+    /// @return how many records are known to have been deleted
+    long advanceTo(long logStart) {
+        long lost = storedOpen.headMap(logStart).size();
+        storedOpen.headMap(logStart).clear();
+        reopened.removeIf(it -> it.facts().offset() < logStart);
+        lowestOutside = Math.max(lowestOutside, logStart);
+        if (isRescanning() && rescanPosition < logStart) {
+            moveRescan(logStart);
+        }
+        return lost + (index.lowestOffset() < logStart ? index.removeIf((_, offset) -> offset < logStart) : 0);
+    }
+
+    /// @param open the records that have left and are unfinished; this takes the map over
+    QueueState.Delays state(long scanned, TreeMap<Long, Integer> open) {
+        open.putAll(storedOpen);
+        long end = Math.max(storedEnd, scanned);
+        long lowest = Math.min(Math.min(end, lowestOffset()), open.isEmpty() ? end : open.firstKey());
+        return new QueueState.Delays(from, end, lowest, cursor.dueMs(), cursor.offset(), open);
+    }
+
+    void close() {
+        index.clear();
+    }
+}

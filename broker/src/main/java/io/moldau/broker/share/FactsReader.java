@@ -1,0 +1,68 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.config.HeaderFilter;
+import io.moldau.common.time.Durations;
+import io.moldau.wire.record.QueueHeaders;
+import io.moldau.wire.record.RecordScan;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what one share group needs to know of records. Reusable; for one thread.
+final class FactsReader implements RecordScan.HeaderSink, RecordScan.KeySink {
+
+    private static final int FNV_BASIS = 0x811C_9DC5;
+    private static final int FNV_PRIME = 0x0100_0193;
+
+    private final QueueSettings settings;
+    private final QueueHeaders headers;
+    private final boolean readsHeaders;
+    private final boolean filters;
+    private int hash;
+    private int conditions;
+
+    /// @param readsHeaders whether [QueueHeaders] count
+    FactsReader(String groupId, QueueSettings settings, boolean readsHeaders) {
+        this.settings = settings;
+        this.headers = new QueueHeaders(groupId);
+        this.readsHeaders = readsHeaders;
+        this.filters = !settings.filter().equals(HeaderFilter.ALL);
+    }
+
+    /// Reads the body of the scan's record.
+    ///
+    /// @return null if it is not for the group
+    @Nullable
+    RecordFacts read(RecordScan record) {
+        hash = FNV_BASIS;
+        conditions = 0;
+        headers.reset();
+        record.readBody(settings.keyOrder() ? this : null, readsHeaders || filters ? this : null);
+        if (headers.isForAnotherGroup() || !settings.filter().accepts(conditions)) {
+            return null;
+        }
+        long timestamp = record.timestamp();
+        long dueMs = headers.dueMs(timestamp);
+        long expiresMs =
+                headers.expiresMs(timestamp) == QueueHeaders.NONE ? RecordFacts.NEVER : headers.expiresMs(timestamp);
+        long sinceMs = Math.max(timestamp, dueMs);
+        if (settings.ttlMs() > 0 && sinceMs >= 0) {
+            expiresMs = Math.min(expiresMs, Durations.plus(sinceMs, settings.ttlMs()));
+        }
+        int key = settings.keyOrder() && record.hasKey() ? (hash == 0 ? 1 : hash) : 0;
+        return new RecordFacts(record.offset(), record.recordSize(), key, timestamp, dueMs, expiresMs);
+    }
+
+    @Override
+    public void accept(byte[] piece, int offset, int length) {
+        for (int i = offset; i < offset + length; i++) {
+            hash = (hash ^ (piece[i] & 0xFF)) * FNV_PRIME;
+        }
+    }
+
+    @Override
+    public void accept(byte[] name, int nameSize, byte[] value, int valueSize) {
+        if (readsHeaders) {
+            headers.accept(name, nameSize, value, valueSize);
+        }
+        conditions = settings.filter().after(conditions, name, nameSize, value, valueSize);
+    }
+}

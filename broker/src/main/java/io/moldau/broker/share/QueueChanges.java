@@ -1,0 +1,115 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.share.InFlightRecords.Span;
+import io.moldau.broker.share.InFlightRecords.Verdict;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// The ends of a work queue's deliveries and records that are decided and not yet stored. Pure; owned by
+/// [QueueRecords].
+final class QueueChanges {
+
+    /// What one write decides.
+    static final class Change {
+        private final List<QueuedRecord> records = new ArrayList<>();
+        private final List<Span> spans = new ArrayList<>();
+        private final List<DeadRecords> letters = new ArrayList<>();
+        private long dead;
+        private long expired;
+        private long finishing;
+
+        /// In the order of offsets.
+        void add(QueuedRecord record, RecordState next) {
+            record.next = next;
+            records.add(record);
+            long first = !spans.isEmpty() && spans.getLast().last() + 1 == record.offset()
+                    ? spans.removeLast().first()
+                    : record.offset();
+            spans.add(new Span(first, record.offset()));
+        }
+
+        void giveUp(QueuedRecord record, DeadRecords.Cause cause, boolean letter) {
+            add(record, RecordState.ARCHIVED);
+            if (cause == DeadRecords.Cause.EXPIRED) {
+                expired++;
+            } else {
+                dead++;
+            }
+            if (letter) {
+                DeadRecords last = letters.isEmpty() ? null : letters.getLast();
+                boolean continues = last != null
+                        && last.last() + 1 == record.offset()
+                        && last.deliveryCount() == record.deliveries
+                        && last.cause() == cause;
+                long first = continues ? letters.removeLast().first() : record.offset();
+                letters.add(new DeadRecords(first, record.offset(), record.deliveries, cause));
+            }
+        }
+
+        boolean isEmpty() {
+            return records.isEmpty();
+        }
+    }
+
+    private final Map<Long, Change> pending = new HashMap<>();
+    private long lastId;
+
+    // These include the changes that may be stored already.
+    private long dead;
+    private long expired;
+    private long finishing;
+
+    QueueChanges(long dead, long expired) {
+        this.dead = dead;
+        this.expired = expired;
+    }
+
+    Verdict.Accepted begin(Change change) {
+        lastId++;
+        if (!change.isEmpty()) {
+            pending.put(lastId, change);
+            if (change.letters.isEmpty()) {
+                mayBeStored(lastId);
+            }
+        }
+        return new Verdict.Accepted(lastId, change.spans, change.letters);
+    }
+
+    /// Once for each change, after its dead letters.
+    void mayBeStored(long id) {
+        Change change = Objects.requireNonNull(pending.get(id));
+        for (QueuedRecord record : change.records) {
+            record.finishing = record.next != null && record.next.isFinal();
+            change.finishing += record.finishing ? 1 : 0;
+        }
+        dead += change.dead;
+        expired += change.expired;
+        finishing += change.finishing;
+    }
+
+    /// @return its records
+    List<QueuedRecord> end(long id, boolean written) {
+        Change change = Objects.requireNonNull(pending.remove(id));
+        finishing -= change.finishing;
+        if (!written) {
+            dead -= change.dead;
+            expired -= change.expired;
+        }
+        return change.records;
+    }
+
+    long dead() {
+        return dead;
+    }
+
+    long expired() {
+        return expired;
+    }
+
+    long finishing() {
+        return finishing;
+    }
+}

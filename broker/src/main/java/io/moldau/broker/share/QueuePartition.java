@@ -1,0 +1,335 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
+import io.moldau.broker.replica.MemorySource;
+import io.moldau.broker.replica.RecordParts;
+import io.moldau.broker.share.InFlightRecords.DeliveryTerms;
+import io.moldau.broker.share.InFlightRecords.Span;
+import io.moldau.broker.share.InFlightRecords.Verdict;
+import io.moldau.broker.share.QueueRecords.Now;
+import io.moldau.common.ApiException;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.time.TimerTask;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.RecordBytes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out what [QueueRecords] decides for a [SharePartition] that is a work queue: reads ahead, keeps the time,
+/// and reads the records of deliveries. Any thread; guarded by the share partition's monitor. One background step
+/// runs at a time.
+public final class QueuePartition {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePartition.class);
+
+    private static final long SAVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long EMPTY_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long FAILED_READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// Memory that other partitions release wakes nobody.
+    private static final long FULL_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int RESCAN_RECORDS = 8_192;
+
+    /// What the work queues of a node share.
+    public record Services(
+            MemoryShare windowMemory,
+            MemoryShare delayMemory,
+            MemorySource buffers,
+            RandomGenerator random,
+            ShareCounters counters) {}
+
+    /// Records that are locked for a member and not read yet.
+    public static final class Claim {
+        private final QueueRecords.Taken taken;
+        private final int maxBytes;
+
+        private Claim(QueueRecords.Taken taken, int maxBytes) {
+            this.taken = taken;
+            this.maxBytes = maxBytes;
+        }
+    }
+
+    /// @param records their references pass on; none if nothing is acquired
+    /// @param failure why a record could not be read
+    public record Delivered(
+            RecordBytes records,
+            List<AcquiredRecords> acquired,
+            @Nullable String failure) {}
+
+    private final SharePartition owner;
+    private final SharePartition.Services shared;
+    private final QueueSettings settings;
+    private final QueueRecords records;
+    private final QueueReader reader;
+    private final String groupId;
+
+    private boolean stepping;
+    private @Nullable TimerTask timer;
+    private long nextReadNanos;
+    private long nextSaveNanos;
+    private boolean rescanIsNext;
+
+    /// Of the background step.
+    private @Nullable String lastFailure;
+
+    QueuePartition(SharePartition owner, SharePartition.Services shared, QueueSettings settings, QueueRecords records) {
+        this.owner = owner;
+        this.shared = shared;
+        this.settings = settings;
+        this.records = records;
+        this.reader = new QueueReader(owner.partition(), shared.queues().buffers(), shared.counters());
+        this.groupId = owner.key().groupId();
+        this.nextReadNanos = shared.time().nanoseconds();
+        this.nextSaveNanos = nextReadNanos;
+    }
+
+    private Now now() {
+        return new Now(shared.time().milliseconds(), shared.time().nanoseconds());
+    }
+
+    // --- fetching ---
+
+    public boolean hasReady() {
+        int maxLocks = shared.settings().partitionMaxRecordLocks(groupId);
+        owner.checkSettings();
+        synchronized (owner) {
+            return owner.delivers() && records.hasReady(maxLocks);
+        }
+    }
+
+    /// Locks records, which [#read] must then be called for. Never waits.
+    ///
+    /// @return null if others were quicker
+    @Nullable
+    Claim claim(SharePartition.Demand demand, int maxBytes) {
+        DeliveryTerms terms = owner.deliveryTerms(demand);
+        int bytes = Math.min(maxBytes, QueueReader.READ_BYTES);
+        synchronized (owner) {
+            if (!owner.delivers()) {
+                return null;
+            }
+            QueueRecords.Taken taken = records.take(demand.memberId(), terms, bytes, now());
+            review();
+            if (taken.records().isEmpty()) {
+                return null;
+            }
+            owner.expireAt(taken.lock());
+            return new Claim(taken, bytes);
+        }
+    }
+
+    /// Not on an event loop.
+    public Delivered read(Claim claim) {
+        QueueReader.Delivery delivery = reader.deliver(claim.taken.records(), claim.maxBytes);
+        List<AcquiredRecords> acquired;
+        synchronized (owner) {
+            acquired = records.sent(claim.taken, delivery, shared.time().nanoseconds());
+            review();
+        }
+        shared.counters().delivered(acquired);
+        if (delivery.handled() < claim.taken.records().size()
+                || !delivery.missing().isEmpty()) {
+            owner.tell(0);
+        }
+        if (acquired.isEmpty()) {
+            FileReads.release(delivery.records());
+        }
+        return new Delivered(acquired.isEmpty() ? RecordParts.EMPTY : delivery.records(), acquired, delivery.failure());
+    }
+
+    // --- background work ---
+
+    /// Under the monitor, after any change: starts a step, or a timer for the next one.
+    void review() {
+        if (stepping || owner.isOver()) {
+            return;
+        }
+        Now now = now();
+        long wait = records.nanosUntilTick(now);
+        if (records.rescan() != null || (records.position() < readableEnd() && records.scanBudget() > 0)) {
+            wait = Math.min(wait, nextReadNanos - now.nanos());
+        } else if (records.position() < owner.partition().highWatermark()) {
+            wait = Math.min(wait, FULL_WINDOW_NANOS);
+        }
+        if (records.hasProgress()) {
+            wait = Math.min(wait, nextSaveNanos - now.nanos());
+        }
+        if (owner.isStopping()) {
+            return;
+        }
+        if (wait <= 0) {
+            startStep();
+        } else if (wait != Long.MAX_VALUE && (timer == null || timer.deadlineNanos() - now.nanos() > wait)) {
+            cancelTimer();
+            timer = shared.timer().schedule(now.nanos() + wait, this::timerExpired);
+        }
+    }
+
+    private void timerExpired() {
+        synchronized (owner) {
+            cancelTimer();
+            if (!stepping && !owner.isOver()) {
+                startStep();
+            }
+        }
+    }
+
+    private void startStep() {
+        stepping = true;
+        shared.background().execute(this::step);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    private long readableEnd() {
+        return isolation() == FetchIsolation.LAST_STABLE_OFFSET
+                ? owner.partition().lastStableOffset()
+                : owner.partition().highWatermark();
+    }
+
+    private FetchIsolation isolation() {
+        return shared.settings().isReadCommitted(groupId)
+                ? FetchIsolation.LAST_STABLE_OFFSET
+                : FetchIsolation.HIGH_WATERMARK;
+    }
+
+    private void step() {
+        try {
+            owner.checkSettings();
+            readAhead();
+            tick();
+        } finally {
+            synchronized (owner) {
+                stepping = false;
+                review();
+            }
+        }
+    }
+
+    /// New records and the rescan take turns, so that a long rescan holds up delayed records only.
+    private void readAhead() {
+        long from;
+        long end = readableEnd();
+        int most;
+        boolean again;
+        FactsReader facts;
+        synchronized (owner) {
+            Span rescan = records.rescan();
+            most = records.position() < end ? records.scanBudget() : 0;
+            again = rescan != null && (rescanIsNext || most == 0);
+            if (owner.isStopping()
+                    || (most == 0 && !again)
+                    || nextReadNanos - shared.time().nanoseconds() > 0) {
+                return;
+            }
+            rescanIsNext = !again;
+            from = again ? Objects.requireNonNull(rescan).first() : records.position();
+            end = again ? Objects.requireNonNull(rescan).last() + 1 : end;
+            facts = new FactsReader(groupId, settings, records.readsHeaders());
+        }
+        RecordFacts.Scan scan = null;
+        long pauseNanos = FAILED_READ_NANOS;
+        try {
+            scan = reader.scan(from, end, again ? RESCAN_RECORDS : most, isolation(), facts, again);
+            pauseNanos = scan == null ? EMPTY_READ_NANOS : 0;
+            lastFailure = null;
+        } catch (IOException | ApiException | MalformedMessageException e) {
+            failed(from, String.valueOf(e.getMessage()));
+        } finally {
+            // The topic may have got its due times while these records were produced.
+            owner.checkSettings();
+            apply(scan, again, pauseNanos);
+        }
+    }
+
+    private void failed(long offset, String reason) {
+        if (owner.isCurrent()) {
+            shared.counters().readFailed();
+            if (!reason.equals(lastFailure)) {
+                LOG.warn(
+                        "A share group cannot read its next records and will retry key={} offset={} reason={}",
+                        owner.key(),
+                        offset,
+                        reason);
+            }
+            lastFailure = reason;
+        }
+    }
+
+    private void apply(RecordFacts.@Nullable Scan scan, boolean again, long pauseNanos) {
+        long logStart = owner.partition().logStartOffset();
+        synchronized (owner) {
+            Now now = now();
+            nextReadNanos = now.nanos() + pauseNanos;
+            if (owner.isStopping()) {
+                return;
+            }
+            if (scan != null && again) {
+                records.rescanned(scan);
+            } else if (scan != null) {
+                records.scanned(scan, now);
+            }
+            records.advanceTo(logStart, now.nanos());
+        }
+    }
+
+    private void tick() {
+        var terms = owner.unlockTerms();
+        Verdict.Accepted ended;
+        boolean saves;
+        boolean ready;
+        synchronized (owner) {
+            if (owner.isStopping()) {
+                return;
+            }
+            Now now = now();
+            ended = records.tick(terms, now);
+            owner.decided(ended);
+            saves = records.hasProgress() && nextSaveNanos - now.nanos() <= 0;
+            nextSaveNanos = saves ? now.nanos() + SAVE_NANOS : nextSaveNanos;
+            ready = records.hasReady(Integer.MAX_VALUE);
+        }
+        if (ended != null) {
+            var _ = owner.carryOut(ended, true);
+        }
+        if (saves) {
+            owner.save();
+        }
+        if (ready) {
+            owner.tell(0);
+        }
+    }
+
+    // --- for the share partition, under its monitor ---
+
+    QueueFigures figures() {
+        return records.figures(
+                groupId,
+                owner.partition().topicPartition(),
+                readableEnd(),
+                shared.time().milliseconds());
+    }
+
+    /// Whether it has read as far as it is going to for now.
+    boolean hasCaughtUp() {
+        return records.rescan() == null && (records.position() >= readableEnd() || records.scanBudget() == 0);
+    }
+
+    void close() {
+        cancelTimer();
+        records.close();
+    }
+}

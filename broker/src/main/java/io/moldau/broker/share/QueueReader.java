@@ -1,0 +1,289 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.replica.FetchIsolation;
+import io.moldau.broker.replica.FileReads;
+import io.moldau.broker.replica.MemorySource;
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.PartitionRead;
+import io.moldau.common.ApiException;
+import io.moldau.log.AbortedTransaction;
+import io.moldau.log.BatchReader;
+import io.moldau.log.LogSlice;
+import io.moldau.wire.protocol.MalformedMessageException;
+import io.moldau.wire.protocol.RecordBytes;
+import io.moldau.wire.record.BatchPayload;
+import io.moldau.wire.record.DecompressionLimitException;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordScan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads a partition's log for a work queue: the facts of new records, and the records of a delivery. Any thread that
+/// may wait.
+final class QueueReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
+
+    /// The most of a partition that is in memory for one read. A larger batch stays in its file.
+    static final int READ_BYTES = 1 << 20;
+
+    private static final int MIN_READ_BYTES = 16 << 10;
+
+    /// Wanted records that are closer together are read at once.
+    private static final int NEAR_OFFSETS = 64;
+
+    private static final long DOWNLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// What was read for the records of a [QueueRecords.Taken].
+    ///
+    /// @param handled how many of the first ones are in `records` or `missing`
+    /// @param missing by index: not in the log any more
+    /// @param paused how many of the next ones cannot be read now
+    /// @param failure why, unless they are being downloaded
+    record Delivery(
+            RecordBytes records,
+            int handled,
+            BitSet missing,
+            int paused,
+            long pauseNanos,
+            @Nullable String failure) {}
+
+    private final Partition partition;
+    private final MemorySource buffers;
+    private final ShareCounters counters;
+
+    /// Of the last scan.
+    private volatile int averageRecordBytes = 1 << 10;
+
+    QueueReader(Partition partition, MemorySource buffers, ShareCounters counters) {
+        this.partition = partition;
+        this.buffers = buffers;
+        this.counters = counters;
+    }
+
+    private BatchReader batchReader() {
+        return new BatchReader(partition.log().recordMemory().decompression());
+    }
+
+    /// @param most records in the result
+    /// @return null if the log has nothing at `from` now
+    RecordFacts.@Nullable Scan scan(
+            long from, long end, int most, FetchIsolation isolation, FactsReader facts, boolean onlyDelayed)
+            throws IOException {
+        FetchedRecords read =
+                read(from, Math.clamp((long) most * averageRecordBytes, MIN_READ_BYTES, READ_BYTES), isolation);
+        if (read == null) {
+            return null;
+        }
+        var scan = new Scanning(from, end, most, facts, onlyDelayed);
+        try {
+            read.forEach(scan);
+        } catch (IOException | ApiException | DecompressionLimitException e) {
+            // The records before a bad batch are delivered; the next scan begins with it.
+            if (scan.next == from) {
+                throw e;
+            }
+        } finally {
+            read.release();
+        }
+        if (scan.seen > 0) {
+            averageRecordBytes = (int) (scan.bytes / scan.seen) + QueueResponse.RECORD_OVERHEAD;
+        }
+        return new RecordFacts.Scan(from, Math.min(scan.next, end), scan.found);
+    }
+
+    private final class Scanning implements FetchedRecords.Visitor {
+        private final BatchReader reader = batchReader();
+        private final List<RecordFacts> found = new ArrayList<>();
+        private final long end;
+        private final int most;
+        private final FactsReader facts;
+        private final boolean onlyDelayed;
+        private long next;
+        private long seen;
+        private long bytes;
+
+        Scanning(long from, long end, int most, FactsReader facts, boolean onlyDelayed) {
+            this.next = from;
+            this.end = end;
+            this.most = most;
+            this.facts = facts;
+            this.onlyDelayed = onlyDelayed;
+        }
+
+        @Override
+        public boolean visit(RecordBatch batch, BatchPayload payload, boolean hidden) throws IOException {
+            verify(batch, payload);
+            try (reader) {
+                if (!hidden && !readAll(reader.open(batch, payload))) {
+                    return false;
+                }
+            } catch (DecompressionLimitException e) {
+                throw e;
+            } catch (MalformedMessageException e) {
+                // Its checksum is right, so no repair would change it.
+                LOG.warn(
+                        "A share group skips an unreadable batch partition={} offsets={}-{} reason={}",
+                        partition.topicPartition(),
+                        batch.baseOffset(),
+                        batch.lastOffset(),
+                        e.getMessage());
+            }
+            next = Math.max(next, batch.nextOffset());
+            return next < end && found.size() < most;
+        }
+
+        private boolean readAll(RecordScan records) {
+            while (records.next()) {
+                if (records.offset() < next) {
+                    continue;
+                }
+                if (records.offset() >= end || found.size() == most) {
+                    next = records.offset();
+                    return false;
+                }
+                RecordFacts record = facts.read(records);
+                if (record == null) {
+                    counters.filtered(onlyDelayed ? 0 : 1);
+                } else if (!onlyDelayed || record.isDelayed()) {
+                    found.add(record);
+                }
+                next = records.offset() + 1;
+                seen++;
+                bytes += records.recordSize();
+            }
+            return true;
+        }
+    }
+
+    /// A rewritten batch gets a new checksum, which would hide the corruption from consumers.
+    private void verify(RecordBatch batch, BatchPayload payload) throws IOException {
+        if (batch.crc() != batch.computeCrc(payload)) {
+            throw new IOException("the batch at offset " + batch.baseOffset() + " of " + partition.topicPartition()
+                    + " has a wrong checksum");
+        }
+    }
+
+    /// @param wanted in the order of offsets
+    /// @param maxBytes a first batch may be larger
+    Delivery deliver(List<QueuedRecord> wanted, int maxBytes) {
+        long expected = MIN_READ_BYTES;
+        for (QueuedRecord record : wanted) {
+            expected += sizeOf(record) + RecordBatch.HEADER_SIZE;
+        }
+        var response = new QueueResponse(buffers, Math.clamp(Math.min(expected, maxBytes), 1, READ_BYTES), wanted);
+        try {
+            return fill(response, wanted);
+        } catch (IOException | ApiException | MalformedMessageException e) {
+            return new Delivery(
+                    response.records(),
+                    response.handled(),
+                    response.missing(),
+                    1,
+                    FAILURE_PAUSE_NANOS,
+                    String.valueOf(e.getMessage()));
+        } finally {
+            response.release();
+        }
+    }
+
+    private long sizeOf(QueuedRecord record) {
+        return record.facts.size() == 0
+                ? averageRecordBytes
+                : (long) record.facts.size() + QueueResponse.RECORD_OVERHEAD;
+    }
+
+    private Delivery fill(QueueResponse response, List<QueuedRecord> wanted) throws IOException {
+        BatchReader reader = batchReader();
+        response.missBelow(partition.logStartOffset());
+        while (response.wantsMore()) {
+            FetchedRecords read =
+                    read(response.next(), readBytes(wanted, response.handled()), FetchIsolation.HIGH_WATERMARK);
+            if (read == null) {
+                return new Delivery(
+                        response.records(),
+                        response.handled(),
+                        response.missing(),
+                        wanted.size(),
+                        DOWNLOAD_PAUSE_NANOS,
+                        null);
+            }
+            var tooLarge = new long[] {-1};
+            try {
+                read.forEach((batch, payload, _) -> {
+                    response.missBelow(batch.baseOffset());
+                    if (response.wantsMore() && response.next() <= batch.lastOffset()) {
+                        verify(batch, payload);
+                        response.add(batch, payload, read.isInMemory(), reader);
+                        if (response.isEmpty() && response.handled() < wanted.size() && !response.wantsMore()) {
+                            tooLarge[0] = response.next();
+                            response.sentWhole(batch);
+                        }
+                    }
+                    return response.wantsMore();
+                });
+            } catch (IOException | RuntimeException e) {
+                read.release();
+                throw e;
+            }
+            if (tooLarge[0] >= 0) {
+                return new Delivery(
+                        read.between(tooLarge[0], tooLarge[0]), response.handled(), response.missing(), 0, 0, null);
+            }
+            read.release();
+        }
+        return new Delivery(response.records(), response.handled(), response.missing(), 0, 0, null);
+    }
+
+    /// Enough for the wanted records that follow each other closely; 1 reads one batch.
+    private int readBytes(List<QueuedRecord> wanted, int from) {
+        long bytes = 1;
+        for (int i = from + 1; i < wanted.size() && bytes < READ_BYTES; i++) {
+            long distance = wanted.get(i).offset() - wanted.get(i - 1).offset();
+            if (distance > NEAR_OFFSETS) {
+                break;
+            }
+            bytes += (distance + (i == from + 1 ? 1 : 0)) * (sizeOf(wanted.get(i)) + RecordBatch.HEADER_SIZE);
+        }
+        return (int) Math.min(bytes, READ_BYTES);
+    }
+
+    /// @return null if the records are deleted, not committed yet, or being downloaded
+    private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
+        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, true);
+        if (read instanceof PartitionRead.Failed failed) {
+            throw new ApiException(failed.error(), "the log cannot be read: " + failed.error());
+        }
+        if (!(read instanceof PartitionRead.Data data) || data.records().sizeInBytes() == 0) {
+            return null;
+        }
+        List<AbortedTransaction> aborted = data.aborted() == null ? List.of() : data.aborted();
+        if (data.records() instanceof LogSlice slice && slice.sizeInBytes() > READ_BYTES) {
+            try {
+                return FetchedRecords.ofLargeBatch(slice, aborted);
+            } catch (IOException | RuntimeException e) {
+                slice.release();
+                throw e;
+            }
+        }
+        RecordBytes loaded = new FileReads(buffers).inMemory(data.records());
+        try {
+            FetchedRecords records = FetchedRecords.of(loaded, aborted);
+            if (!records.isEmpty()) {
+                return records;
+            }
+            throw new IOException(
+                    "the batch at offset " + offset + " of " + partition.topicPartition() + " is incomplete");
+        } catch (IOException | RuntimeException e) {
+            FileReads.release(loaded);
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.moldau.broker.share;
+
+import io.moldau.broker.share.QueuedRecord.Stage;
+import io.moldau.broker.share.RecordRun.Lock;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The unfinished records of a work queue that have been read from the log and are not waiting in a [DueIndex], by
+/// offset, by stage and by key. Pure; owned by [QueueRecords].
+final class QueueWindow {
+
+    private final TreeMap<Long, QueuedRecord> all = new TreeMap<>();
+    private final Set<QueuedRecord> delayed = new LinkedHashSet<>();
+    private final LinkedHashSet<QueuedRecord> ready = new LinkedHashSet<>();
+    private final Set<QueuedRecord> locked = new LinkedHashSet<>();
+    private final TreeSet<QueuedRecord> held = new TreeSet<>((one, other) -> one.notBeforeNanos != other.notBeforeNanos
+            ? Long.signum(one.notBeforeNanos - other.notBeforeNanos)
+            : Long.compare(one.offset(), other.offset()));
+    private final Map<Integer, QueuedRecord> lastOfKey = new HashMap<>();
+
+    /// @return whether no earlier record has its key. It is blocked until its stage is changed
+    boolean add(QueuedRecord record) {
+        all.put(record.offset(), record);
+        if (record.delayed) {
+            delayed.add(record);
+        }
+        QueuedRecord earlier = record.facts.key() == 0 ? null : lastOfKey.put(record.facts.key(), record);
+        if (earlier != null) {
+            earlier.laterOfKey = record;
+            record.earlierOfKey = earlier;
+        }
+        return earlier == null;
+    }
+
+    /// @return the record that was blocked by this one alone
+    @Nullable
+    QueuedRecord remove(QueuedRecord record) {
+        move(record, Stage.ENDING);
+        all.remove(record.offset());
+        if (record.delayed) {
+            delayed.remove(record);
+        }
+        QueuedRecord earlier = record.earlierOfKey;
+        QueuedRecord later = record.laterOfKey;
+        if (earlier != null) {
+            earlier.laterOfKey = later;
+        }
+        if (later != null) {
+            later.earlierOfKey = earlier;
+        } else if (earlier != null) {
+            lastOfKey.put(record.facts.key(), earlier);
+        } else if (record.facts.key() != 0) {
+            lastOfKey.remove(record.facts.key());
+        }
+        return earlier == null && later != null && later.stage == Stage.BLOCKED ? later : null;
+    }
+
+    void makeReady(QueuedRecord record) {
+        move(record, Stage.READY);
+        ready.add(record);
+    }
+
+    /// For one that was taken and not sent.
+    void makeNext(QueuedRecord record) {
+        move(record, Stage.READY);
+        ready.addFirst(record);
+    }
+
+    void hold(QueuedRecord record, long untilNanos) {
+        move(record, Stage.HELD);
+        record.notBeforeNanos = untilNanos;
+        held.add(record);
+    }
+
+    void lock(QueuedRecord record, Lock lock) {
+        move(record, Stage.LOCKED);
+        record.lock = lock;
+        locked.add(record);
+    }
+
+    void end(QueuedRecord record) {
+        move(record, Stage.ENDING);
+    }
+
+    private void move(QueuedRecord record, Stage to) {
+        switch (record.stage) {
+            case READY -> ready.remove(record);
+            case HELD -> held.remove(record);
+            case LOCKED -> locked.remove(record);
+            case BLOCKED, ENDING -> {}
+        }
+        record.lock = null;
+        record.stage = to;
+    }
+
+    /// Not to be changed.
+    NavigableMap<Long, QueuedRecord> byOffset() {
+        return all;
+    }
+
+    /// Not to be changed.
+    Collection<QueuedRecord> delayed() {
+        return delayed;
+    }
+
+    /// Not to be changed.
+    Collection<QueuedRecord> locked() {
+        return locked;
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    int readyCount() {
+        return ready.size();
+    }
+
+    @Nullable
+    QueuedRecord firstReady() {
+        return ready.isEmpty() ? null : ready.getFirst();
+    }
+
+    @Nullable
+    QueuedRecord firstHeld() {
+        return held.isEmpty() ? null : held.first();
+    }
+}
