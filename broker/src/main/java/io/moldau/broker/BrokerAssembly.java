@@ -22,6 +22,8 @@ import io.moldau.broker.component.data.DataComponent;
 import io.moldau.broker.component.load.LoadComponent;
 import io.moldau.broker.component.maintenance.MaintenanceComponent;
 import io.moldau.broker.component.replicas.ReplicaComponent;
+import io.moldau.broker.component.share.QueueStatusComponent;
+import io.moldau.broker.component.share.QueueStatusService;
 import io.moldau.broker.component.share.ShareDeliveryComponent;
 import io.moldau.broker.component.silence.SilenceComponent;
 import io.moldau.broker.component.storage.StorageComponent;
@@ -63,6 +65,7 @@ public final class BrokerAssembly {
     private final ReplicaComponent replicas;
     private final ShareStateComponent shareState;
     private final BackupComponent backup;
+    private final QueueStatusComponent queues;
     private final List<Component> components;
     private final NodeView.Broker view;
     private volatile @Nullable MetadataCopy metadataCopy;
@@ -99,6 +102,8 @@ public final class BrokerAssembly {
         var data = new DataComponent(node, replicas.partitions(), coordinators.verification());
         var shareDelivery = new ShareDeliveryComponent(node, data.services(), shareState.state());
 
+        this.queues = new QueueStatusComponent(
+                node, replicas.partitions(), shareDelivery.sessions().partitions(), shareState.coordinator());
         this.backup = new BackupComponent(
                 node, stores.backup(), replicas.partitions(), logs.cleaner(), transactions.log(), epoch);
         this.components = List.of(
@@ -110,6 +115,7 @@ public final class BrokerAssembly {
                 transactions,
                 data,
                 shareDelivery,
+                queues,
                 new AdminComponent(node, base.admin(), logs, coordinators.topics(), replicas.hungUp(), certificates),
                 new TelemetryComponent(node, meters.clients()),
                 new SilenceComponent(node, replicas.partitions().peerActivity(), epoch),
@@ -188,6 +194,10 @@ public final class BrokerAssembly {
     /// Serves the requests of the broker that takes a backup.
     public CutService cuts() {
         return backup.cuts();
+    }
+
+    public QueueStatusService queueStatus() {
+        return queues.service();
     }
 
     public BrokerRegistrar registrar() {

@@ -58,7 +58,10 @@ final class BrokerRole {
                 base.network(),
                 base.loops(),
                 assembly.router(base.routes(requests)),
-                new OperatorRequests(node.platform().controller(), node::image, assembly.cuts()),
+                new OperatorRequests(
+                        node.platform().controller(),
+                        node::image,
+                        assembly.cuts().or(assembly.queueStatus())),
                 base.quotas(),
                 node.settings().connectionRates(node.resolver(), node::image, node.background()),
                 requests,

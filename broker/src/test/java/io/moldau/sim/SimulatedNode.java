@@ -8,6 +8,7 @@ import io.moldau.broker.api.controller.StoreCheck;
 import io.moldau.broker.component.Platform;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.component.backup.CutService;
+import io.moldau.broker.component.share.QueueStatusService;
 import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.LogLevels;
 import io.moldau.broker.config.NodeConfig;
@@ -17,6 +18,7 @@ import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestRouter;
+import io.moldau.broker.request.Rights;
 import io.moldau.broker.task.Closings;
 import io.moldau.common.Endpoint;
 import io.moldau.common.FaultHandler;
@@ -212,7 +214,8 @@ final class SimulatedNode extends Machine {
             MetadataCache cache,
             BrokerRegistrar registrar,
             RequestRouter router,
-            CutService cuts) {
+            CutService cuts,
+            QueueStatusService queues) {
         PartitionRegistry partitions() {
             return view.partitions();
         }
@@ -357,7 +360,13 @@ final class SimulatedNode extends Machine {
             if (Squeeze.isIn(cluster.seed())) {
                 squeeze(platform.memory());
             }
-            return new Broker(assembly.view(), node.context().cache(), assembly.registrar(), router, assembly.cuts());
+            return new Broker(
+                    assembly.view(),
+                    node.context().cache(),
+                    assembly.registrar(),
+                    router,
+                    assembly.cuts(),
+                    assembly.queueStatus());
         }
 
         private Platform platform(SeenMetadata seen) {
@@ -466,16 +475,20 @@ final class SimulatedNode extends Machine {
                             new ByteBufferReadable(body.duplicate()));
         }
 
-        /// Serves the only request that brokers have of their own.
-        void serveCut(
+        /// Serves the requests that brokers have of their own.
+        void serveOwn(
                 SimulatedNetwork.Exchange exchange,
+                short key,
                 ByteBuffer body,
                 BiConsumer<@Nullable ByteBuffer, @Nullable Throwable> answer) {
             if (broker == null || broker.registrar().ready().state() != Future.State.SUCCESS) {
                 exchange.disconnect();
                 return;
             }
-            var _ = broker.cuts().serve(body.duplicate()).whenComplete(answer);
+            var response = broker.queues().serves(key)
+                    ? broker.queues().serve(body.duplicate(), Rights.ALL)
+                    : broker.cuts().serve(body.duplicate());
+            var _ = response.whenComplete(answer);
         }
 
         private void stop() {

@@ -7,6 +7,7 @@ import io.moldau.broker.peer.Reachability;
 /// A broker's connections to brokers over the simulated network.
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.metadata.controller.op.QueueCalls;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
@@ -71,10 +72,10 @@ record SimulatedPeers(SimulatedCluster cluster, SimulatedNode node) implements P
             }
             int to = connection.to();
             return connection.<ByteBuffer>call(
-                    "CUT",
+                    apiKey == QueueCalls.STATUS.key() ? "QUEUE_STATUS" : "CUT",
                     timeoutMs,
                     (exchange, answer) ->
-                            Objects.requireNonNull(cluster.processAt(to)).serveCut(exchange, body, answer));
+                            Objects.requireNonNull(cluster.processAt(to)).serveOwn(exchange, apiKey, body, answer));
         }
 
         @Override

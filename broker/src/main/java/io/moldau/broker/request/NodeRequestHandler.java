@@ -24,4 +24,20 @@ public interface NodeRequestHandler {
     /// Called on the connection's event loop, where nothing may block. The future may complete on any thread, with the
     /// bytes of the answer, or fail: an [io.moldau.common.ApiException] is told to the other node as it is.
     CompletableFuture<ByteBuffer> handle(NodeRequest request);
+
+    /// Serves the keys of both.
+    default NodeRequestHandler or(NodeRequestHandler other) {
+        NodeRequestHandler first = this;
+        return new NodeRequestHandler() {
+            @Override
+            public boolean serves(short key) {
+                return first.serves(key) || other.serves(key);
+            }
+
+            @Override
+            public CompletableFuture<ByteBuffer> handle(NodeRequest request) {
+                return (first.serves(request.key()) ? first : other).handle(request);
+            }
+        };
+    }
 }

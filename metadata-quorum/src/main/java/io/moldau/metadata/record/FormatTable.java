@@ -3,6 +3,7 @@ package io.moldau.metadata.record;
 import static io.moldau.common.MoldauVersion.LEVEL_0;
 import static io.moldau.common.MoldauVersion.LEVEL_2;
 import static io.moldau.common.MoldauVersion.LEVEL_3;
+import static io.moldau.common.MoldauVersion.LEVEL_4;
 
 import io.moldau.common.MoldauVersion;
 import java.util.List;
@@ -288,7 +289,16 @@ final class FormatTable {
             row(
                     LEVEL_3,
                     "SavedCut",
-                    "time_ms chains topics records next_producer_id log_bytes copied_bytes missed_offsets full"));
+                    "time_ms chains topics records next_producer_id log_bytes copied_bytes missed_offsets full"),
+            // Level 4: work queues
+            row(LEVEL_4, "QueueStatusRequest.Target", "group_id topic partition"),
+            row(LEVEL_4, "QueueStatusRequest", "targets forwarded"),
+            row(
+                    LEVEL_4,
+                    "QueueStatusResponse.Result",
+                    "error_code error_message ready delayed in_flight retrying blocked dead expired oldest_age_ms"
+                            + " complete"),
+            row(LEVEL_4, "QueueStatusResponse", "results"));
 
     private FormatTable() {}
 

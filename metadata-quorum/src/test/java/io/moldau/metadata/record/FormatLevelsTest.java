@@ -15,6 +15,7 @@ import io.moldau.metadata.message.BackupProto;
 import io.moldau.metadata.message.BalanceProto;
 import io.moldau.metadata.message.ControllerStatusProto;
 import io.moldau.metadata.message.OperatorProto;
+import io.moldau.metadata.message.QueueProto;
 import io.moldau.metadata.message.QuorumProto;
 import io.moldau.metadata.message.RecoveryProto;
 import io.moldau.metadata.message.TierProto;
@@ -42,13 +43,14 @@ class FormatLevelsTest {
             TierProto.getDescriptor(),
             BackupProto.getDescriptor(),
             TrashProto.getDescriptor(),
+            QueueProto.getDescriptor(),
             BalanceProto.getDescriptor(),
             ControllerStatusProto.getDescriptor(),
             OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
     private static final Map<MoldauVersion, Long> RELEASED =
-            Map.of(LEVEL_0, 379L, LEVEL_1, 0L, MoldauVersion.LEVEL_2, 176L);
+            Map.of(LEVEL_0, 379L, LEVEL_1, 0L, MoldauVersion.LEVEL_2, 176L, MoldauVersion.LEVEL_3, 208L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

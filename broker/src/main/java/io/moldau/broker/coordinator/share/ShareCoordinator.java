@@ -108,6 +108,17 @@ public final class ShareCoordinator implements AutoCloseable {
                         reply.accept(counts.stream().mapToInt(Integer::intValue).sum()));
     }
 
+    /// The partitions of work queues in the loaded shards of this node.
+    public void queues(Consumer<List<SharePartitionKey>> reply) {
+        Gather.<Integer, List<SharePartitionKey>>all(
+                List.copyOf(runtime.partitions()),
+                (partition, keys) -> runtime.submit(
+                        partition,
+                        shard -> CoordinatorResult.of(new Effect.Answer<>(keys, shard.queues())),
+                        error -> keys.complete(List.of())),
+                all -> reply.accept(all.stream().flatMap(List::stream).toList()));
+    }
+
     // ---- metadata ----
 
     /// This node leads the partition.

@@ -31,6 +31,7 @@ import io.moldau.wire.message.ReadShareGroupStateSummaryRequestData;
 import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData;
 import io.moldau.wire.message.WriteShareGroupStateResponseData;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,17 @@ final class ShareStateShard implements CoordinatorShard {
     @Nullable
     ShareState state(SharePartitionKey key) {
         return states.get(key);
+    }
+
+    /// The states of work queues.
+    List<SharePartitionKey> queues() {
+        List<SharePartitionKey> queues = new ArrayList<>();
+        states.forEach((key, state) -> {
+            if (!state.queue().isEmpty()) {
+                queues.add(key);
+            }
+        });
+        return queues;
     }
 
     int size() {

@@ -119,7 +119,9 @@ public final class Tool {
         for (ExtraCommand extra : ServiceLoader.load(ExtraCommand.class, Tool.class.getClassLoader())) {
             root.addSubcommand(extra.create(context));
         }
+        var queue = new CommandLine(new QueueCommand()).addSubcommand(new QueueStatusCommand(context));
         return prepared(root.addSubcommand(groups)
+                .addSubcommand(queue)
                 .addSubcommand(configs)
                 .addSubcommand(brokers)
                 .addSubcommand(new CommandLine(new StoreCommand()).addSubcommand(new StoreCommand.Check(context)))

@@ -1,0 +1,10 @@
+package io.moldau.ops.cli;
+
+import picocli.CommandLine.Command;
+
+/// `moldau queue`
+@Command(
+        name = "queue",
+        description = "Works with share groups as work queues.",
+        footer = {"", "Examples:", "  moldau queue status workers"})
+final class QueueCommand {}
