@@ -1,0 +1,327 @@
+package io.moldau.ops.queue;
+
+import static io.moldau.ops.queue.Queues.WITH_HEADERS;
+import static io.moldau.ops.queue.Queues.job;
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AFTER;
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AT;
+import static io.moldau.wire.record.QueueHeaders.EXPIRES_AT;
+import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
+import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Delay, back-off, expiry, filters and key order on one node. Only the long form asserts upper time bounds.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class QueueIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("moldau.queue.patience", 60));
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final long HOUR_MS = 3_600_000;
+    private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+    private static final Function<ConsumerRecord<String, String>, AcknowledgeType> ACCEPT_ALL = _ -> ACCEPT;
+
+    private record Delivery(ConsumerRecord<String, String> record, long atMs, AcknowledgeType outcome) {
+        String value() {
+            return record.value();
+        }
+    }
+
+    private NodeProcess node;
+    private Queues queues;
+
+    @BeforeAll
+    void start(@TempDir Path folder) {
+        node = NodeProcess.start(folder.resolve("data"), Queues.options(Map.of("admin.listener", "")));
+        queues = new Queues(node.bootstrap());
+    }
+
+    @AfterAll
+    void stop() {
+        try (var _ = node) {
+            queues.close();
+        }
+    }
+
+    @Test
+    void delayedRecordsWaitAndOthersPass() throws Exception {
+        queues.create("delay", WITH_HEADERS, Map.of("share.partition.max.record.locks", "100"));
+        var jobs = new ArrayList<ProducerRecord<String, String>>();
+        // More than the group may have in flight.
+        IntStream.range(0, 500).forEach(_ -> jobs.add(job("delay", null, "much later", DELIVER_AFTER, HOUR_MS)));
+        long dueMs = System.currentTimeMillis() + 1_000;
+        jobs.add(job("delay", null, "at", DELIVER_AT, dueMs));
+        jobs.add(job("delay", null, "after", DELIVER_AFTER, 1_200));
+        jobs.add(job("delay", null, "now"));
+        jobs.add(job("delay", null, "overdue", DELIVER_AT, 1));
+        send("none", jobs);
+
+        var got = receive("delay", 4, ACCEPT_ALL);
+
+        assertThat(got).extracting(Delivery::value).containsExactlyInAnyOrder("at", "after", "now", "overdue");
+        assertThat(only(got, "at").atMs()).isGreaterThanOrEqualTo(dueMs);
+        Delivery after = only(got, "after");
+        assertThat(after.atMs()).isGreaterThanOrEqualTo(after.record().timestamp() + 1_200);
+        assertThat(got).allMatch(it -> it.record().deliveryCount().orElseThrow() == 1);
+        assertThat(read("delay", jobs.size()))
+                .as("what an ordinary consumer reads")
+                .extracting(ConsumerRecord::value)
+                .isEqualTo(jobs.stream().map(ProducerRecord::value).toList());
+    }
+
+    @Test
+    void aMalformedTimeIsRefusedWithItsIndex() throws Exception {
+        queues.createTopic("strict", WITH_HEADERS);
+        for (String codec : CODECS) {
+            try (var producer = queues.producer(Map.of("compression.type", codec, "linger.ms", 10_000))) {
+                var good = producer.send(job("strict", null, "good", DELIVER_AFTER, 5));
+                var bad = producer.send(job("strict", null, "bad", DELIVER_AT, "tomorrow"));
+                producer.flush();
+                assertThatThrownBy(bad::get, codec)
+                        .cause()
+                        .isInstanceOf(InvalidRecordException.class)
+                        .hasMessageContainingAll("Record 1 ", DELIVER_AT, "not a number of milliseconds");
+                assertThat(good).as("the rest of the batch").failsWithin(PATIENCE);
+            }
+        }
+        send("none", List.of(job("strict", null, "first")));
+        assertThat(read("strict", 1)).extracting(ConsumerRecord::value).containsExactly("first");
+    }
+
+    @Test
+    void aTopicWithoutTheSettingIgnoresTheHeaders() throws Exception {
+        queues.create("plain", Map.of(), Map.of());
+        send(
+                "none",
+                List.of(
+                        job("plain", null, "a", DELIVER_AT, "tomorrow"),
+                        job("plain", null, "b", DELIVER_AFTER, HOUR_MS)));
+
+        assertThat(receive("plain", 2, ACCEPT_ALL)).extracting(Delivery::value).containsExactly("a", "b");
+    }
+
+    @Test
+    void retriesBackOffUpToTheMaximum() throws Exception {
+        boolean timed = Boolean.getBoolean("moldau.long");
+        long firstMs = timed ? 1_000 : 100;
+        queues.create(
+                "retry",
+                Map.of(),
+                Map.of(
+                        "moldau.share.retry.backoff.ms", Long.toString(firstMs),
+                        "moldau.share.retry.backoff.max.ms", Long.toString(3 * firstMs),
+                        "moldau.share.retry.backoff.jitter", "0"));
+        send("none", List.of(job("retry", null, "flaky")));
+
+        var got = receive("retry", 5, it -> it.deliveryCount().orElseThrow() < 5 ? RELEASE : ACCEPT);
+
+        long[] schedule = {firstMs, 2 * firstMs, 3 * firstMs, 3 * firstMs};
+        for (int i = 0; i < schedule.length; i++) {
+            long waitedMs = got.get(i + 1).atMs() - got.get(i).atMs();
+            System.out.printf("QUEUE back-off of %d ms took %d ms%n", schedule[i], waitedMs);
+            assertThat(waitedMs).isBetween(schedule[i], timed ? schedule[i] * 11 / 10 : Long.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void expiredRecordsGoToTheDeadLetterTopic() throws Exception {
+        queues.createTopic("dlq.expiry", Map.of("errors.deadletterqueue.group.enable", "true"));
+        queues.create(
+                "expiry",
+                WITH_HEADERS,
+                Map.of(
+                        "moldau.share.ttl.ms", Long.toString(HOUR_MS),
+                        "moldau.share.expired.deadletter.enable", "true",
+                        "errors.deadletterqueue.topic.name", "dlq.expiry",
+                        "errors.deadletterqueue.copy.record.enable", "true"));
+        long nowMs = System.currentTimeMillis();
+        send(
+                "none",
+                List.of(
+                        job("expiry", null, "by header", EXPIRES_AT, nowMs - 1, "trace", "t-1"),
+                        new ProducerRecord<>("expiry", 0, nowMs - 2 * HOUR_MS, null, "by ttl"),
+                        job("expiry", null, "before due", DELIVER_AT, nowMs + 300, EXPIRES_AT, nowMs + 200),
+                        job("expiry", null, "fresh", DELIVER_AT, nowMs + 400, EXPIRES_AT, nowMs + HOUR_MS)));
+
+        assertThat(receive("expiry", 1, ACCEPT_ALL)).extracting(Delivery::value).containsExactly("fresh");
+
+        var letters = read("dlq.expiry", 3);
+        assertThat(letters)
+                .extracting(ConsumerRecord::value)
+                .containsExactlyInAnyOrder("by header", "by ttl", "before due");
+    }
+
+    @Test
+    void aFilterSkipsWhatDoesNotMatch() throws Exception {
+        queues.create("filter", Map.of(), Map.of("moldau.share.filter", "type=order|refund; path=/shop/*"));
+        send(
+                "lz4",
+                List.of(
+                        job("filter", null, "no headers"),
+                        job("filter", null, "order", "type", "order", "path", "/shop/1"),
+                        job("filter", null, "other type", "type", "orders", "path", "/shop/1"),
+                        job("filter", null, "other path", "type", "order", "path", "/sho"),
+                        job("filter", null, "refund", "type", "refund", "path", "/shop/")));
+
+        assertThat(receive("filter", 2, ACCEPT_ALL)).extracting(Delivery::value).containsExactly("order", "refund");
+    }
+
+    @Test
+    void aFailingKeyHoldsUpOnlyItself() throws Exception {
+        queues.create(
+                "order",
+                Map.of(),
+                Map.of("moldau.share.order", "key", "moldau.share.retry.backoff.ms", Long.toString(HOUR_MS)));
+        send(
+                "none",
+                IntStream.range(0, 50)
+                        .mapToObj(i -> job("order", "key-" + i % 5, Integer.toString(i)))
+                        .toList());
+
+        var got = receive("order", 41, it -> it.key().equals("key-0") ? RELEASE : ACCEPT);
+
+        for (int key = 0; key < 5; key++) {
+            String name = "key-" + key;
+            assertThat(got)
+                    .filteredOn(it -> it.record().key().equals(name))
+                    .extracting(it -> it.record().offset())
+                    .as(name)
+                    .hasSize(key == 0 ? 1 : 10)
+                    .isSorted()
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void largeRecordsAndCompressedBatchesAreDelayed() throws Exception {
+        queues.create("large", Map.of("moldau.queue.headers", "true", "max.message.bytes", "8000000"), Map.of());
+        var random = new Random(1);
+        var wanted = new ArrayList<String>();
+        for (String codec : CODECS) {
+            var letters = new char[codec.equals("none") || codec.equals("zstd") ? 2_500_000 : 100];
+            IntStream.range(0, letters.length).forEach(i -> letters[i] = (char) ('a' + random.nextInt(26)));
+            var values = List.of(new String(letters), codec + " delayed", codec + " at once");
+            wanted.addAll(values);
+            send(
+                    codec,
+                    List.of(
+                            job("large", "delayed", values.get(0), DELIVER_AFTER, 700),
+                            job("large", "delayed", values.get(1), DELIVER_AFTER, 700),
+                            job("large", null, "much later", DELIVER_AFTER, HOUR_MS),
+                            job("large", null, values.get(2))));
+        }
+
+        var got = receive("large", wanted.size(), ACCEPT_ALL);
+
+        assertThat(got)
+                .extracting(it -> it.value().hashCode())
+                .containsExactlyInAnyOrderElementsOf(
+                        wanted.stream().map(String::hashCode).toList());
+        assertThat(got)
+                .filteredOn(it -> it.record().key() != null)
+                .extracting(it -> it.atMs() - it.record().timestamp())
+                .allMatch(waitedMs -> waitedMs >= 700);
+    }
+
+    @Test
+    void delayedRecordsSurviveAKill() throws Exception {
+        queues.create("kill", WITH_HEADERS, Map.of());
+        send(
+                "none",
+                List.of(
+                        job("kill", null, "much later", DELIVER_AFTER, HOUR_MS),
+                        job("kill", null, "later", DELIVER_AFTER, 3_000),
+                        job("kill", null, "soon", DELIVER_AFTER, 100),
+                        job("kill", null, "now")));
+        var got = new ArrayList<>(receive("kill", 2, ACCEPT_ALL));
+
+        node.kill();
+        node = node.startAgain();
+        send("none", List.of(job("kill", null, "last", DELIVER_AFTER, 1)));
+        got.addAll(receive("kill", 4 - got.size(), ACCEPT_ALL));
+
+        assertThat(got).extracting(Delivery::value).containsExactlyInAnyOrder("now", "soon", "later", "last");
+        Delivery later = only(got, "later");
+        assertThat(later.atMs()).isGreaterThanOrEqualTo(later.record().timestamp() + 3_000);
+    }
+
+    private static Delivery only(List<Delivery> all, String value) {
+        return all.stream().filter(it -> it.value().equals(value)).findFirst().orElseThrow();
+    }
+
+    private void send(String codec, List<ProducerRecord<String, String>> jobs) throws Exception {
+        try (var producer = queues.producer(
+                Map.of("compression.type", codec, "linger.ms", 10_000, "max.request.size", 8_000_000))) {
+            var results = jobs.stream().map(producer::send).toList();
+            producer.flush();
+            for (var result : results) {
+                result.get();
+            }
+        }
+    }
+
+    private List<Delivery> receive(
+            String queue, int count, Function<ConsumerRecord<String, String>, AcknowledgeType> outcome) {
+        var got = new ArrayList<Delivery>();
+        // A consumer that closes waits for its last fetch.
+        try (var consumer = queues.consumer(queue, Map.of("fetch.max.wait.ms", 200))) {
+            Await.until(
+                    count + " deliveries",
+                    PATIENCE,
+                    Duration.ZERO,
+                    () -> {
+                        for (var record : consumer.poll(POLL)) {
+                            got.add(new Delivery(record, System.currentTimeMillis(), outcome.apply(record)));
+                            consumer.acknowledge(record, got.getLast().outcome());
+                        }
+                        assertThat(consumer.commitSync().values()).allMatch(error -> error.isEmpty());
+                        return got.size() >= count;
+                    },
+                    () -> "Offsets: "
+                            + got.stream().map(it -> it.record().offset()).toList() + "\n" + node.output());
+        }
+        return got;
+    }
+
+    private List<ConsumerRecord<String, String>> read(String topic, int count) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", node.bootstrap(), "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
+        var got = new ArrayList<ConsumerRecord<String, String>>();
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            Await.until(
+                    count + " records in " + topic,
+                    PATIENCE,
+                    () -> {
+                        consumer.poll(POLL).forEach(got::add);
+                        return got.size() >= count;
+                    },
+                    node::output);
+        }
+        return got;
+    }
+}
