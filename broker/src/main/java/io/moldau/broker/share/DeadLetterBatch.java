@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Header;
+import io.moldau.wire.record.QueueHeaders;
 import io.moldau.wire.record.Record;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Letters as a record batch. What each is about is in its headers, as Kafka names them (KIP-1191).
@@ -19,13 +21,24 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
     /// About what a record takes besides key, value and headers.
     private static final int RECORD_BYTES = 32;
 
+    private static final String PREFIX = "__dlq.errors.";
+
+    /// These would steer the letter if its topic has `moldau.queue.headers`: it could be refused, expire, or be hidden
+    /// from those who read the topic. So they are copied with [#PREFIX] before their names.
+    private static final Set<String> STEERING = Set.of(
+            QueueHeaders.DELIVER_AT,
+            QueueHeaders.DELIVER_AFTER,
+            QueueHeaders.EXPIRES_AT,
+            QueueHeaders.EXPIRES_AFTER,
+            QueueHeaders.GROUP);
+
     /// Where the records come from.
     record Origin(String groupId, String topic, int partition) {}
 
     /// Letters for the first of the records, one at least, and no more than fit.
     ///
     /// @param all in order
-    /// @param originals by offset; a letter without one, or with one that is too large, has headers only
+    /// @param originals by offset; a letter without one, or with one that is too large, has only its own headers
     static DeadLetterBatch of(
             Origin origin, List<DeadRecords> all, Map<Long, Record> originals, int maxBytes, long nowMs) {
         var batch = new BatchBuilder();
@@ -35,22 +48,43 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
         for (DeadRecords dead : all) {
             for (long offset = dead.first(); offset <= dead.last(); offset++) {
                 Record original = originals.get(offset);
-                List<Header> headers = headers(origin, dead, offset);
+                List<Header> errors = headers(origin, dead, offset);
+                List<Header> headers = original == null ? errors : joined(original.headers(), errors);
                 ByteBuffer key = original == null ? null : original.key();
                 ByteBuffer value = original == null ? null : original.value();
                 size += RECORD_BYTES + sizeOf(key) + sizeOf(value);
                 for (Header header : headers) {
-                    size += header.key().length() + sizeOf(header.value()) + 4;
+                    size += withLength(header.key().getBytes(StandardCharsets.UTF_8).length)
+                            + withLength(sizeOf(header.value()));
                 }
                 boolean fits = size <= maxBytes;
                 if (!fits && count > 0) {
                     return new DeadLetterBatch(batch.build(), count, last);
                 }
-                batch.appendAt(count++, nowMs, fits ? key : null, fits ? value : null, headers);
+                batch.appendAt(count++, nowMs, fits ? key : null, fits ? value : null, fits ? headers : errors);
                 last = offset;
             }
         }
         return new DeadLetterBatch(batch.build(), count, last);
+    }
+
+    /// Without what the original had from being a letter itself.
+    private static List<Header> joined(List<Header> original, List<Header> errors) {
+        var headers = new ArrayList<Header>();
+        for (Header header : original) {
+            if (STEERING.contains(header.key())) {
+                headers.add(new Header(PREFIX + header.key(), header.value()));
+            } else if (!header.key().startsWith(PREFIX)) {
+                headers.add(header);
+            }
+        }
+        headers.addAll(errors);
+        return headers;
+    }
+
+    /// With the varint before them, at most.
+    private static int withLength(int bytes) {
+        return bytes + (bytes < 1 << 13 ? 2 : 5);
     }
 
     private static int sizeOf(@Nullable ByteBuffer bytes) {
@@ -76,6 +110,6 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long lastOffset) {
     }
 
     private static Header header(String name, String value) {
-        return Header.of("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8));
+        return Header.of(PREFIX + name, value.getBytes(StandardCharsets.UTF_8));
     }
 }

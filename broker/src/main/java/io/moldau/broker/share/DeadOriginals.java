@@ -31,11 +31,15 @@ final class DeadOriginals {
     /// Records are collected in an array that grows by doubling.
     private static final int COPIES = 3;
 
+    /// An empty header is two bytes in the log and about a hundred as objects, so bytes alone are no bound.
+    private static final int MAX_HEADERS = 16_384;
+
     private final List<DeadRecords> dead;
     private final BatchReader reader;
     private final long maxBytes;
     private final Map<Long, Record> found = new HashMap<>();
     private long bytes;
+    private int headers;
     private long upTo = -1;
     private boolean full;
 
@@ -47,7 +51,7 @@ final class DeadOriginals {
         this.maxBytes = Math.min(maxMessageBytes, memory.largest() / COPIES);
     }
 
-    /// By offset, without their headers. A record that is too large for a letter is missing.
+    /// By offset. A record that is too large for a letter, or has too many headers, is missing.
     Map<Long, Record> records() {
         return found;
     }
@@ -147,9 +151,16 @@ final class DeadOriginals {
     private void keep(RecordBatch selected) {
         try (RecordCursor it = selected.cursor(DecompressionLimits.DEFAULT)) {
             while (it.next()) {
-                found.put(
-                        it.offset(),
-                        new Record(it.offset(), it.timestamp(), it.sequence(), it.key(), it.value(), List.of()));
+                if (it.headerCount() > MAX_HEADERS) {
+                    continue;
+                }
+                headers += it.headerCount();
+                if (headers > MAX_HEADERS) {
+                    full = true;
+                    upTo = it.offset() - 1;
+                    return;
+                }
+                found.put(it.offset(), it.record());
             }
         }
     }

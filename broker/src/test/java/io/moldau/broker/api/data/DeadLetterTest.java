@@ -21,11 +21,15 @@ import io.moldau.wire.protocol.Message;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.DecompressionLimits;
+import io.moldau.wire.record.Header;
 import io.moldau.wire.record.Record;
+import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -137,6 +141,70 @@ class DeadLetterTest implements BrokerConnections, DeadLetterSettings {
                                 + " message=Offset delivery count exceeded the threshold.",
                         "- topic=t partition=3 offset=5 group=g delivery.count=5"
                                 + " message=Offset delivery count exceeded the threshold.");
+    }
+
+    @Test
+    void aCopyKeepsItsHeadersButNoneThatWouldSteerTheLetter() {
+        copy(List.of(List.of(
+                header("trace", "a"),
+                header("__dlq.errors.topic", "older"),
+                header("moldau-deliver-at", "soon"),
+                header("moldau-group", "g"),
+                header("trace", "b"))));
+
+        assertThat(written())
+                .singleElement()
+                .asString()
+                .startsWith("key trace=a moldau-deliver-at=soon moldau-group=g trace=b topic=t partition=3 offset=6 ");
+        assertThat(RecordBatch.at(batches().getFirst())
+                        .records(DecompressionLimits.DEFAULT)
+                        .getFirst()
+                        .headers())
+                .extracting(Header::key)
+                .contains("__dlq.errors.moldau-deliver-at", "__dlq.errors.moldau-group")
+                .noneMatch(it -> it.startsWith("moldau-"));
+    }
+
+    @Test
+    void headersCountTowardsTheSizeOfABatch() {
+        maxBytes = 1_000;
+        List<Header> fitting = List.of(header("\u20ac".repeat(150), "x"));
+        copy(List.of(fitting, fitting, List.of(header("large", "x".repeat(900)))));
+
+        assertThat(batches()).allMatch(it -> it.remaining() <= maxBytes);
+        assertThat(written()).extracting(it -> it.substring(0, 5)).containsExactly("key \u20ac", "key \u20ac", "- top");
+    }
+
+    @Test
+    void theHeadersInMemoryAreBounded() {
+        List<Header> many = Collections.nCopies(10_000, header("", ""));
+        copy(List.of(many, many, Collections.nCopies(20_000, header("", ""))));
+
+        assertThat(sent).hasSize(2);
+        assertThat(written()).extracting(it -> it.substring(0, 5)).containsExactly("key =", "key =", "- top");
+    }
+
+    /// Appends a record with each list of headers, and writes their letters with copies.
+    private void copy(List<List<Header>> records) {
+        node.createTopic("dlq.t", 2);
+        copies = true;
+        var batch = new BatchBuilder();
+        for (int i = 0; i < records.size(); i++) {
+            batch.appendAt(i, 1, StandardCharsets.UTF_8.encode("key"), null, records.get(i));
+        }
+        node.partition("t", 3).appendAsLeader(HeapRecords.of(batch.build()), AppendTerms.CLIENT_LEADER, outcome -> {});
+        assertThat(write(new DeadRecords(6, 5 + records.size(), 1, true))).isDone();
+    }
+
+    private List<ByteBuffer> batches() {
+        return sent.stream()
+                .map(it -> it.topicData().getFirst().partitionData().getFirst().records())
+                .map(it -> ((HeapRecords) Objects.requireNonNull(it)).buffer())
+                .toList();
+    }
+
+    private static Header header(String name, String value) {
+        return Header.of(name, value.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
