@@ -42,7 +42,8 @@ import picocli.CommandLine.Parameters;
             "  moldau consume orders --since -15m --json -n 100",
             "  moldau consume orders -p 3 --offset -10 -e",
             "  moldau consume orders -e --isolation read_committed",
-            "  moldau consume orders -g billing-copy"
+            "  moldau consume orders -g billing-copy",
+            "  moldau consume jobs --share workers -n 1"
         })
 final class ConsumeCommand implements Callable<Integer> {
 
@@ -95,6 +96,13 @@ final class ConsumeCommand implements Callable<Integer> {
     private @Nullable String group;
 
     @Option(
+            names = "--share",
+            paramLabel = "GROUP",
+            description =
+                    "Read as a member of this share group, and accept what was printed. A new group is set to start at the earliest record, unless it has share.auto.offset.reset.")
+    private @Nullable String share;
+
+    @Option(
             names = {"-n", "--max-messages"},
             paramLabel = "N",
             description = "Stop after this many records.")
@@ -129,6 +137,9 @@ final class ConsumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (share != null) {
+            return readShared(share);
+        }
         if (group != null && (begin != null || !only.isEmpty())) {
             throw new ToolException(
                     "A member of group " + group + " reads from the group's offsets, in the partitions assigned to it.",
@@ -155,6 +166,21 @@ final class ConsumeCommand implements Callable<Integer> {
         } catch (KafkaException e) {
             throw Bootstrap.calls(properties, context.machine()).explained("records of topic " + topic, e);
         }
+        return ClusterCommand.DONE;
+    }
+
+    private int readShared(String shareGroup) {
+        if (group != null || begin != null || !only.isEmpty() || exitAtEnd || isolation != null) {
+            throw new ToolException(
+                    "--share excludes --group, --partition, --exit, --isolation and a start position: the broker chooses the records of a share group.",
+                    "Omit them. -n stops after a number of records; the group has the settings share.auto.offset.reset and share.isolation.level.");
+        }
+        if (shareGroup.isBlank()) {
+            throw new ToolException("The name of the share group is empty.", "Give a name, like --share workers.");
+        }
+        var written = new RecordFormat(format);
+        new ShareReading(context, options, topic, shareGroup)
+                .run(most == null ? Long.MAX_VALUE : most, options.json() ? RecordFormat::json : written::of);
         return ClusterCommand.DONE;
     }
 

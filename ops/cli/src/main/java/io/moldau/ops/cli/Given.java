@@ -10,9 +10,15 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Times and partitions as people give them. Functions.
 final class Given {
+
+    private static final Pattern DURATION =
+            Pattern.compile("(?:(\\d{1,6})d)?(?:(\\d{1,6})h)?(?:(\\d{1,9})m)?(?:(\\d{1,9})s)?(?:(\\d{1,12})ms)?");
+    private static final long[] UNIT_MS = {86_400_000, 3_600_000, 60_000, 1_000, 1};
 
     private Given() {}
 
@@ -44,6 +50,23 @@ final class Given {
         } catch (DateTimeException e) {
             throw noTime(text);
         }
+    }
+
+    /// A length of time with its unit, as in `500ms`, `30s`, `1h30m` or `2d`.
+    ///
+    /// @throws ToolException if it is none
+    static long durationMs(String text) {
+        Matcher parts = DURATION.matcher(text);
+        if (text.isEmpty() || !parts.matches()) {
+            throw new ToolException(
+                    "'" + text + "' is not a valid duration.", "Write it with a unit, like 500ms, 30s, 1h30m or 2d.");
+        }
+        long ms = 0;
+        for (int i = 0; i < UNIT_MS.length; i++) {
+            String number = parts.group(i + 1);
+            ms += number == null ? 0 : Long.parseLong(number) * UNIT_MS[i];
+        }
+        return ms;
     }
 
     private static ToolException noTime(String text) {

@@ -1,6 +1,7 @@
 package io.moldau.ops.cli;
 
 import io.moldau.ops.report.Words;
+import io.moldau.wire.record.QueueHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  echo hello | moldau produce greetings",
+            "  echo 'send reminder' | moldau produce jobs --delay 10m",
             "  moldau produce orders -k : -H source=import -f orders.txt --compression zstd"
         })
 final class ProduceCommand implements Callable<Integer> {
@@ -94,6 +96,13 @@ final class ProduceCommand implements Callable<Integer> {
             description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).")
     private String compression = "none";
 
+    @Option(
+            names = "--delay",
+            paramLabel = "DURATION",
+            description =
+                    "Share groups get each record only after this time, such as 30s or 1h30m. The topic needs moldau.queue.headers=true.")
+    private @Nullable String delay;
+
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
 
@@ -104,10 +113,11 @@ final class ProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Properties properties = properties();
+        List<Header> all = headers();
         var outcome = new Outcome();
         try (InputLines lines = open();
                 Producer<byte[], byte[]> producer = context.clients().producer(properties)) {
-            send(lines, producer, outcome);
+            send(lines, all, producer, outcome);
         } catch (IOException e) {
             throw new ToolException(
                     "The lines cannot be read: " + e.getMessage() + ".",
@@ -150,9 +160,46 @@ final class ProduceCommand implements Callable<Integer> {
         }
     }
 
-    private void send(InputLines lines, Producer<byte[], byte[]> producer, Outcome outcome) throws IOException {
+    private List<Header> headers() {
+        Map<String, String> given = new LinkedHashMap<>(headers);
+        if (delay != null) {
+            if (given.containsKey(QueueHeaders.DELIVER_AT) || given.containsKey(QueueHeaders.DELIVER_AFTER)) {
+                throw new ToolException("--delay and a header both say when to deliver.", "Give one of the two.");
+            }
+            given.put(QueueHeaders.DELIVER_AFTER, Long.toString(Given.durationMs(delay)));
+            checkTopicDelays();
+        }
         List<Header> all = new ArrayList<>();
-        headers.forEach((name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
+        given.forEach((name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
+        return all;
+    }
+
+    /// Another topic would store the header and deliver the record at once.
+    private void checkTopicDelays() {
+        try (Cluster cluster = context.clusters().apply(options.properties())) {
+            if (!cluster.topicNames().contains(topic)) {
+                throw new ToolException(
+                        "There is no topic " + topic + ".",
+                        "Run 'moldau topics create " + topic + " -c " + QueueSettings.HEADERS + "=true'.");
+            }
+            try {
+                if (QueueSettings.honoursHeaders(cluster, topic)) {
+                    return;
+                }
+            } catch (ToolException e) {
+                // A producer need not be allowed to read settings.
+                context.note("The delay applies only if topic " + topic + " has " + QueueSettings.HEADERS
+                        + "=true, which cannot be checked. " + e.getMessage());
+                return;
+            }
+        }
+        throw new ToolException(
+                "Topic " + topic + " does not delay records: it lacks " + QueueSettings.HEADERS + "=true.",
+                QueueSettings.headersRemedy(topic));
+    }
+
+    private void send(InputLines lines, List<Header> all, Producer<byte[], byte[]> producer, Outcome outcome)
+            throws IOException {
         long toldNanos = context.time().nanoseconds();
         for (String line = lines.next(); line != null; line = lines.next()) {
             if (outcome.firstFailure() != null) {

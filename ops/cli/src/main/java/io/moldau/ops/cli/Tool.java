@@ -47,7 +47,8 @@ public final class Tool {
             String logger = "moldau.log.level." + library;
             System.setProperty(logger, System.getProperty(logger, "off"));
         }
-        var out = new PrintWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8), true);
+        // Directly on the stream, so that checkError reports a closed pipe.
+        var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         var error = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
         System.exit(run(System.in, out, error, words));
     }
