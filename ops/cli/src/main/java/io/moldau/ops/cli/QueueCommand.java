@@ -6,5 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "queue",
         description = "Works with share groups as work queues.",
-        footer = {"", "Examples:", "  moldau queue status workers"})
+        footer = {"", "Examples:", "  moldau queue status workers", "  moldau queue redrive workers --dry-run"})
 final class QueueCommand {}

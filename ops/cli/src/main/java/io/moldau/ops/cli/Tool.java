@@ -120,7 +120,9 @@ public final class Tool {
         for (ExtraCommand extra : ServiceLoader.load(ExtraCommand.class, Tool.class.getClassLoader())) {
             root.addSubcommand(extra.create(context));
         }
-        var queue = new CommandLine(new QueueCommand()).addSubcommand(new QueueStatusCommand(context));
+        var queue = new CommandLine(new QueueCommand())
+                .addSubcommand(new QueueStatusCommand(context))
+                .addSubcommand(new QueueRedriveCommand(context));
         return prepared(root.addSubcommand(groups)
                 .addSubcommand(queue)
                 .addSubcommand(configs)

@@ -1,0 +1,67 @@
+package io.moldau.ops.cli;
+
+import io.moldau.wire.record.QueueHeaders;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/// What the headers of a dead letter say about its original record (KIP-1191).
+///
+/// @param hasCopy whether the letter carries the record
+record DeadLetter(String group, TopicPartition origin, long offset, boolean hasCopy) {
+
+    private static final String PREFIX = "__dlq.errors.";
+
+    private static final Set<String> STEERING = Set.of(
+            QueueHeaders.DELIVER_AT,
+            QueueHeaders.DELIVER_AFTER,
+            QueueHeaders.EXPIRES_AT,
+            QueueHeaders.EXPIRES_AFTER,
+            QueueHeaders.GROUP);
+
+    /// Null if the record is not a letter.
+    static @Nullable DeadLetter of(ConsumerRecord<byte[], byte[]> record) {
+        String topic = text(record, "topic");
+        String partition = text(record, "partition");
+        String offset = text(record, "offset");
+        if (topic.isEmpty() || !partition.matches("\\d{1,9}") || !offset.matches("\\d{1,18}")) {
+            return null;
+        }
+        boolean hasCopy = record.key() != null
+                || record.value() != null
+                || Arrays.stream(record.headers().toArray())
+                        .anyMatch(it -> !it.key().startsWith(PREFIX));
+        return new DeadLetter(
+                text(record, "group"),
+                new TopicPartition(topic, Integer.parseInt(partition)),
+                Long.parseLong(offset),
+                hasCopy);
+    }
+
+    private static String text(ConsumerRecord<byte[], byte[]> record, String name) {
+        Header header = record.headers().lastHeader(PREFIX + name);
+        return header == null || header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
+    }
+
+    /// The record to publish: due at once, and for this group alone.
+    ///
+    /// @param content the letter if it has a copy, else the original
+    ProducerRecord<byte[], byte[]> redriven(ConsumerRecord<byte[], byte[]> content) {
+        List<Header> headers = new ArrayList<>();
+        for (Header header : content.headers()) {
+            if (!header.key().startsWith(PREFIX) && !STEERING.contains(header.key())) {
+                headers.add(header);
+            }
+        }
+        headers.add(new RecordHeader(QueueHeaders.GROUP, group.getBytes(StandardCharsets.UTF_8)));
+        return new ProducerRecord<>(origin.topic(), origin.partition(), content.key(), content.value(), headers);
+    }
+}
