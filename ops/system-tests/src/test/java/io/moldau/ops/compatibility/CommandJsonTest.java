@@ -52,6 +52,7 @@ class CommandJsonTest {
             topics();
             groups();
             transactions();
+            redrive();
             access();
             ask("brokers", "");
             ask("quorum status", "");
@@ -131,6 +132,16 @@ class CommandJsonTest {
             ask("explain transaction", "pay");
             producer.commitTransaction();
         }
+    }
+
+    private void redrive() throws IOException {
+        ask("topics create", "redriven -c moldau.queue.headers=true");
+        ask("topics create", "dlq.redriven -c errors.deadletterqueue.group.enable=true");
+        ask("configs set", "group again errors.deadletterqueue.topic.name=dlq.redriven");
+        ask(
+                "produce",
+                "dlq.redriven -H __dlq.errors.topic=redriven -H __dlq.errors.partition=0 -H __dlq.errors.offset=0 -H __dlq.errors.group=again");
+        ask("queue redrive", "again");
     }
 
     private void access() throws IOException {
