@@ -339,7 +339,7 @@ groups:
           description: "At the limit the node refuses new ones. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
           runbook_url: "ops/docs/operations.md#moldaumemorysharefilling"
       - alert: MoldauMemoryRefusals
-        expr: "increase(moldau_memory_share_refusals_total[5m]) > 0"
+        expr: "increase(moldau_memory_share_refusals_total{share!=\"delayed_records\"}[5m]) > 0"
         for: 1m
         labels:
           severity: warning
@@ -347,6 +347,42 @@ groups:
           summary: "{{ $labels.instance }} refuses requests for lack of memory for {{ $labels.share }}"
           description: "The node's log has the sizes. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
           runbook_url: "ops/docs/operations.md#moldaumemoryrefusals"
+      - alert: MoldauQueueRecordOld
+        expr: "max by (group, topic) (moldau_queue_oldest_record_age_seconds) > 3600"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} has a record of {{ $labels.topic }} that is unfinished after an hour"
+          description: "`moldau queue status` shows whether records are ready, retrying or blocked."
+          runbook_url: "ops/docs/operations.md#moldauqueuerecordold"
+      - alert: MoldauQueueDeadRecords
+        expr: "sum by (group, topic) (increase(moldau_queue_dead_records_total[15m])) > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} gives up records of {{ $labels.topic }}"
+          description: "Consumers reject them, or they reach the delivery limit. Check the logs of the consumers."
+          runbook_url: "ops/docs/operations.md#moldauqueuedeadrecords"
+      - alert: MoldauQueueRecordsDeleted
+        expr: "increase(moldau_share_records_deleted_total[15m]) > 0"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} deleted records that a work queue had not finished"
+          description: "Retention or compaction removed them first. Raise the retention of the topic, or add consumers."
+          runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+      - alert: MoldauQueueReadFailures
+        expr: "increase(moldau_share_read_failures_total[5m]) > 0"
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Work queues on {{ $labels.instance }} cannot read their next records"
+          description: "The node's log has the partition and the cause. Check the disk and the object store."
+          runbook_url: "ops/docs/operations.md#moldauqueuereadfailures"
       - alert: MoldauLeadersUneven
         expr: "max(kafka_controller_kafkacontroller_preferredreplicaimbalancecount) / max(kafka_controller_kafkacontroller_globalpartitioncount) > 0.3"
         for: 30m

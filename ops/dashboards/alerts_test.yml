@@ -722,6 +722,84 @@ tests:
               description: "The node's log has the sizes. Remove what is no longer needed, or restart it with a larger `MOLDAU_HEAP`."
               runbook_url: "ops/docs/operations.md#moldaumemoryrefusals"
   - interval: 30s
+    name: MoldauQueueRecordOld
+    input_series:
+      - series: "moldau_queue_oldest_record_age_seconds{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"0\"}"
+        values: "0x4 4000x30"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueRecordOld
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: MoldauQueueRecordOld
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              group: "workers"
+              topic: "jobs"
+            exp_annotations:
+              summary: "Group workers has a record of jobs that is unfinished after an hour"
+              description: "`moldau queue status` shows whether records are ready, retrying or blocked."
+              runbook_url: "ops/docs/operations.md#moldauqueuerecordold"
+  - interval: 30s
+    name: MoldauQueueDeadRecords
+    input_series:
+      - series: "moldau_queue_dead_records_total{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"0\"}"
+        values: "0x4 3x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueDeadRecords
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MoldauQueueDeadRecords
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              group: "workers"
+              topic: "jobs"
+            exp_annotations:
+              summary: "Group workers gives up records of jobs"
+              description: "Consumers reject them, or they reach the delivery limit. Check the logs of the consumers."
+              runbook_url: "ops/docs/operations.md#moldauqueuedeadrecords"
+  - interval: 30s
+    name: MoldauQueueRecordsDeleted
+    input_series:
+      - series: "moldau_share_records_deleted_total{instance=\"a:9644\"}"
+        values: "0x4 3x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueRecordsDeleted
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MoldauQueueRecordsDeleted
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "a:9644 deleted records that a work queue had not finished"
+              description: "Retention or compaction removed them first. Raise the retention of the topic, or add consumers."
+              runbook_url: "ops/docs/operations.md#moldauqueuerecordsdeleted"
+  - interval: 30s
+    name: MoldauQueueReadFailures
+    input_series:
+      - series: "moldau_share_read_failures_total{instance=\"a:9644\"}"
+        values: "0x4 3x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueReadFailures
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MoldauQueueReadFailures
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              instance: "a:9644"
+            exp_annotations:
+              summary: "Work queues on a:9644 cannot read their next records"
+              description: "The node's log has the partition and the cause. Check the disk and the object store."
+              runbook_url: "ops/docs/operations.md#moldauqueuereadfailures"
+  - interval: 30s
     name: MoldauLeadersUneven
     input_series:
       - series: "kafka_controller_kafkacontroller_preferredreplicaimbalancecount{instance=\"a:9644\"}"

@@ -44,6 +44,7 @@ final class Api {
         var observation = new Observation(node, hazards, version);
         var groups = new GroupAnswers(broker == null ? null : new ClusterGroups(node, broker, calls));
         var why = new WhyAnswers(node, observation, groups, new ClusterPicture(node, calls), leaders);
+        var queues = new QueueAnswers(node, calls, groups);
         var configs = new ConfigAnswers(node);
         var usage = new PartitionUsage(node, calls, leaders);
         var topics = new TopicAnswers(node, usage, groups);
@@ -131,7 +132,11 @@ final class Api {
                 .add(
                         "/api/v1/groups/{group}/why",
                         Need.group(AclOperation.DESCRIBE),
-                        asked -> why.group(asked.named("group")));
+                        asked -> why.group(asked.named("group")))
+                .add(
+                        "/api/v1/groups/{group}/queue",
+                        Need.group(AclOperation.DESCRIBE),
+                        asked -> queues.one(asked.named("group"), asked.rights()));
     }
 
     private static Object answered(Answers.@Nullable QuorumAnswer quorum) {

@@ -99,7 +99,7 @@ final class GroupAnswers {
                 : null;
     }
 
-    private static ClusterGroups.Entry existing(ClusterGroups.Report report, String id) {
+    static ClusterGroups.Entry existing(ClusterGroups.Report report, String id) {
         ClusterGroups.Entry entry = report.find(id);
         if (entry == null) {
             throw new Refusal(

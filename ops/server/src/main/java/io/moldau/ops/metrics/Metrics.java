@@ -40,6 +40,7 @@ final class Metrics {
                 RequestCatalog.CLIENT_AREA,
                 TransactionCatalog.TRANSACTION_AREA,
                 ShareCatalog.SHARE_GROUP_AREA,
+                QueueCatalog.AREA,
                 ShareCatalog.SHARE_COORDINATOR_AREA,
                 NodeCatalog.PROCESS_AREA);
     }

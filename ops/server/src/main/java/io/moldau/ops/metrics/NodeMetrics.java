@@ -162,6 +162,8 @@ public final class NodeMetrics implements AutoCloseable {
             sources.add(new TransactionSource(broker.transactions()));
             sources.add(
                     new ShareDeliverySource(broker.shareSessions(), config.get(MoldauKeys.METRICS_GROUP_PARTITIONS)));
+            sources.add(new QueueSource(
+                    broker.shareSessions().partitions(), config.get(MoldauKeys.METRICS_GROUP_PARTITIONS)));
             sources.add(new StreamsSource(broker.groups()));
             sources.add(new ComponentSource(components));
             sources.add(new ReplicaSource(view, broker, config.get(MoldauKeys.METRICS_PARTITIONS)));

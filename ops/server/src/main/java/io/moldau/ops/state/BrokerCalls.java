@@ -2,6 +2,7 @@ package io.moldau.ops.state;
 
 import io.moldau.broker.NodeView;
 import io.moldau.broker.peer.BrokerConnections;
+import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerResponse;
@@ -13,6 +14,7 @@ import io.moldau.wire.protocol.Message;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks brokers in Kafka's protocol, as a client would, on the listener they use among themselves. What does not answer
-/// within a second has no answer. Thread-safe; there is one connection to each broker, made when it is first asked.
+/// Asks brokers in Kafka's protocol, as a client would, on the listener they use among themselves. What does not
+/// answer within a second has no answer. Thread-safe; there is one connection to each broker, made when it is first
+/// asked.
 public final class BrokerCalls implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCalls.class);
@@ -37,10 +40,19 @@ public final class BrokerCalls implements AutoCloseable {
     /// As many as there are listeners of brokers.
     private final Map<Endpoint, PeerClient> clients = new HashMap<>();
 
+    private final BrokerLinks slowLinks;
+
     private boolean closed;
 
     public BrokerCalls(NodeView node) {
         this.node = node;
+        String listener = Objects.requireNonNullElse(node.config().interBrokerListener(), "");
+        this.slowLinks = new BrokerLinks(broker -> broker.listener(listener), "admin", node.peers(), node.image());
+    }
+
+    /// Separate connections for requests that may take seconds, and would delay the others.
+    public BrokerLinks slowLinks() {
+        return slowLinks;
     }
 
     /// Asks without waiting. Whoever gets the answer closes it; [#await] waits for it.
@@ -137,6 +149,7 @@ public final class BrokerCalls implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        slowLinks.close();
         clients.values().forEach(PeerClient::close);
         clients.clear();
     }

@@ -17,6 +17,13 @@ const POSITION_COLUMNS = [
   { title: 'Committed at' }, { title: 'Member' },
 ];
 
+const QUEUE_FIGURES = { ready: 'Ready', delayed: 'Delayed', inFlight: 'In flight', retrying: 'Retrying', blocked: 'Blocked', dead: 'Dead', expired: 'Expired' };
+
+const QUEUE_COLUMNS = [
+  { title: 'Topic', head: true }, { title: 'Partition', number: true }, ...Object.values(QUEUE_FIGURES).map(title => ({ title, number: true })),
+  { title: 'Oldest', number: true }, { title: 'Note' },
+];
+
 const MEMBER_COLUMNS = [{ title: 'Member', head: true }, { title: 'Client' }, { title: 'Host' }, { title: 'Partitions', number: true }];
 
 const STATES = { Stable: 'good', Empty: 'note', Assigning: 'note', Reconciling: 'note', Dead: 'bad' };
@@ -63,6 +70,17 @@ function historiesOf(id) {
   return histories.get(id);
 }
 
+function queueCells(one) {
+  return [...Object.keys(QUEUE_FIGURES).map(name => count(one[name])), one.oldestAgeMs === null ? UNKNOWN : seconds(one.oldestAgeMs / 1000),
+    one.error ?? (one.complete ? '' : 'Incomplete')];
+}
+
+function queueTable(answer) {
+  const rows = answer.partitions.map(one => [topicLink(one.topic), count(one.partition), ...queueCells(one)]);
+  const total = rows.length ? [['Total', '', ...queueCells(answer.total)]] : [];
+  return table(`Records of ${answer.groupId} by state`, QUEUE_COLUMNS, [...total, ...rows], { id: 'queue', empty: 'The group has not read any partition yet.' });
+}
+
 export function group(root, page) {
   const [id] = page.parameters;
   const kept = historiesOf(id);
@@ -73,7 +91,9 @@ export function group(root, page) {
   const plots = h('section', { class: 'plots', 'aria-label': 'Lag over time' }, records, ages);
   const positions = h('section', { 'aria-labelledby': 'positions-heading' });
   const members = h('section', { 'aria-labelledby': 'members-heading' });
-  root.append(head, why, plots, positions, members);
+  const queue = h('section', { 'aria-labelledby': 'queue-heading' });
+  queue.hidden = true;
+  root.append(head, why, queue, plots, positions, members);
   page.every(2000, async () => {
     const answer = await ask(path('groups', id), page);
     fill(head, facts([
@@ -93,6 +113,10 @@ export function group(root, page) {
     h('p', { class: 'quiet' }, 'Lag leaves out transaction markers and aborted records. "Stalled for" counts from when this node first saw the offset. Only the coordinator’s own console has the commit time.'));
     fill(members, h('h2', { id: 'members-heading' }, 'Members'), table(`Members of ${id}`, MEMBER_COLUMNS, answer.members.map(one =>
       [h('code', {}, one.id), one.clientId, one.host, ofReader(answer, count(one.partitions))]), { id: 'members', empty: answer.described ? 'The group has no members.' : 'The members are unknown.' }));
+    if (answer.type === 'share') {
+      fill(queue, h('h2', { id: 'queue-heading' }, 'Queue'), queueTable(await ask(path('groups', id, 'queue'), page)));
+    }
+    queue.hidden = answer.type !== 'share';
   });
   page.every(4000, async () => {
     const answer = await ask(path('groups', id, 'why'), page);

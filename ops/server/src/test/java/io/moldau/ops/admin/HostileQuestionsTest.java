@@ -55,6 +55,7 @@ class HostileQuestionsTest {
             "/api/v1/groups",
             "/api/v1/groups/*",
             "/api/v1/groups/*/why",
+            "/api/v1/groups/*/queue",
             "*",
             "//*",
             "http://localhost/*",

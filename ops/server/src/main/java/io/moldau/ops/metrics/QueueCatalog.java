@@ -1,0 +1,51 @@
+package io.moldau.ops.metrics;
+
+import static io.moldau.ops.metrics.MetricDefinition.counter;
+import static io.moldau.ops.metrics.MetricDefinition.gauge;
+
+import io.moldau.ops.metrics.Metrics.Area;
+
+/// The metrics of work queues, at the leaders of their partitions.
+final class QueueCatalog {
+    static final MetricDefinition RECORDS = gauge(
+            "moldau_queue_records",
+            "Unfinished records of a work queue, by state: `ready`, `delayed`, `in_flight`, `retrying` or"
+                    + " `blocked`.",
+            "group",
+            "topic",
+            "partition",
+            "state");
+    static final MetricDefinition DEAD = counter(
+            "moldau_queue_dead_records_total",
+            "Records that were rejected or reached the delivery limit since the group began.",
+            "group",
+            "topic",
+            "partition");
+    static final MetricDefinition EXPIRED = counter(
+            "moldau_queue_expired_records_total",
+            "Records that expired since the group began.",
+            "group",
+            "topic",
+            "partition");
+    static final MetricDefinition OLDEST = gauge(
+            "moldau_queue_oldest_record_age_seconds",
+            "Age of the oldest unfinished record, from its due time if it has one; 0 if there is none.",
+            "group",
+            "topic",
+            "partition");
+    static final MetricDefinition ALL_EXPIRED = counter(
+            "moldau_share_records_expired_total", "Records that expired in the work queues that this node leads.");
+    static final MetricDefinition FILTERED = counter(
+            "moldau_share_records_filtered_total",
+            "Records that work queues skipped for their filter, or because they are for another group.");
+    static final MetricDefinition DELETED = counter(
+            "moldau_share_records_deleted_total",
+            "Unfinished records that a work queue had read, and that retention or compaction deleted.");
+    static final MetricDefinition READ_FAILURES =
+            counter("moldau_share_read_failures_total", "Failed attempts of work queues to read their next records.");
+
+    static final Area AREA =
+            Area.of("Work queues", RECORDS, DEAD, EXPIRED, OLDEST, ALL_EXPIRED, FILTERED, DELETED, READ_FAILURES);
+
+    private QueueCatalog() {}
+}
