@@ -373,7 +373,8 @@ final class Nemesis {
     }
 
     private void stepClock(SimulatedNode node) {
-        long byMs = random.nextLong(-3_600_000, 3_600_000);
+        long mostMs = WorkQueues.isIn(cluster.seed()) ? WorkQueues.CLOCK_STEP_MS : 3_600_000;
+        long byMs = random.nextLong(-mostMs, mostMs);
         cluster.log().note(node, "clock step", "", byMs);
         node.stepWallClock(byMs);
     }

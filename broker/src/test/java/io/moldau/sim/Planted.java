@@ -33,6 +33,10 @@ public final class Planted {
 
     private Planted() {}
 
+    public static long noOffset(Object delayedRecords) {
+        return Long.MAX_VALUE;
+    }
+
     public static long endOfTime(Object partition, int leaderEpoch) {
         return Long.MAX_VALUE;
     }

@@ -167,6 +167,14 @@ enum PlantedBug {
                     "stateBatches",
                     "noBatches")),
 
+    /// A work queue's start offset passes records that are still waiting.
+    DELAYED_RECORDS_FORGOTTEN(new Swap(
+            "io/moldau/broker/share/QueueRecords",
+            "startOffset",
+            "io/moldau/broker/share/DelayedRecords",
+            "lowestOffset",
+            "noOffset")),
+
     /// Compaction takes the newest record of a key too.
     COMPACTION_TAKES_NEWEST(new Swap(
             "io/moldau/log/clean/BatchFilter", "stays", "io/moldau/log/clean/OffsetMap", "get", "laterThanAll")),
@@ -177,7 +185,8 @@ enum PlantedBug {
             "io/moldau/log/clean/CleanedTransactions",
             "endsEmptyTransaction",
             "endsAnything")),
-    /// The last known leader is elected whatever is left of its log, and its followers truncate without keeping a copy.
+    /// The last known leader is elected whatever is left of its log, and its followers truncate without keeping a
+    /// copy.
     EMPTY_LAST_LEADER_ELECTED(
             new Swap(
                     "io/moldau/metadata/partition/PartitionChange",

@@ -20,6 +20,7 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 6),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 10),
             Map.entry(PlantedBug.NO_FSYNC, 17L),
+            Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
             Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 15),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
@@ -57,7 +58,9 @@ class PlantedBugsTest {
                         ? Tiering.FIRST_SEED
                         : Backups.isIn(quick)
                                 ? Backups.FIRST_SEED
-                                : Scenario.Family.of(quick).firstSeed());
+                                : WorkQueues.isIn(quick)
+                                        ? WorkQueues.FIRST_SEED
+                                        : Scenario.Family.of(quick).firstSeed());
         for (long end = next + MOST_SEEDS; found == null && next < end; next++) {
             // Otherwise a search could not succeed, and would take long.
             assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();

@@ -49,8 +49,9 @@ final class Records {
     private static Found found(RecordBatch batch, Record record) {
         Kind kind = kind(batch, record);
         ByteBuffer value = record.value();
-        // Only simulated producers make records without keys.
-        Payload payload = batch.producerId() >= 0 && record.key() == null && value != null ? Payload.read(value) : null;
+        // Only simulated producers make records without keys, or with keys of one byte.
+        boolean simulated = record.key() == null || record.key().remaining() == 1;
+        Payload payload = batch.producerId() >= 0 && simulated && value != null ? Payload.read(value) : null;
         int transaction = -1;
         int index = -1;
         if (kind == Kind.DATA && payload != null) {

@@ -114,6 +114,13 @@ record Scenario(
         while (Tiering.isIn(seed) && drawn.segmentBytes() > 10_000) {
             drawn = draw(random);
         }
+        // The stored state of a work queue outgrows a small segment.
+        while (WorkQueues.isIn(seed)
+                && (drawn.shareConsumers() == 0
+                        || drawn.segmentBytes() < 1 << 20
+                        || (WorkQueues.filters(seed) && drawn.transactors() > 0))) {
+            drawn = draw(random);
+        }
         return switch (Family.of(seed)) {
             case NEMESIS -> drawn;
             case AMBUSH -> drawn.forAmbush();

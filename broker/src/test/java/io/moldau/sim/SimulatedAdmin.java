@@ -62,6 +62,8 @@ final class SimulatedAdmin extends SimulatedClient {
 
         record KeepDeleted() implements Task {}
 
+        record SetOfGroup(String group, String key, String value) implements Task {}
+
         /// @param replicas null to call a move off
         record Reassign(TopicPartition partition, @Nullable List<Integer> replicas) implements Task {}
 
@@ -134,6 +136,11 @@ final class SimulatedAdmin extends SimulatedClient {
 
     void finishRecovery() {
         tasks.add(new Task.FinishRecovery());
+        next();
+    }
+
+    void setOfGroup(String group, String key, String value) {
+        tasks.add(new Task.SetOfGroup(group, key, value));
         next();
     }
 
@@ -211,6 +218,8 @@ final class SimulatedAdmin extends SimulatedClient {
                         PurgeTopicsRequest.newBuilder()
                                 .addTopicIds(MetadataRecords.id(id))
                                 .build());
+            case Task.SetOfGroup(String group, String key, String value) ->
+                set(task, new ConfigResource(ConfigResource.Type.GROUP, group), key, value);
             case Task.KeepDeleted() -> set(task, ConfigResource.brokerDefault(), TrashPolicy.KEY, "86400000");
             case Task.Reassign reassign ->
                 forward((short) 1, reassignRequest(reassign)).whenComplete((response, failure) -> {
@@ -317,6 +326,12 @@ final class SimulatedAdmin extends SimulatedClient {
                 .add(new CreatableTopicConfig()
                         .setName("min.insync.replicas")
                         .setValue(Integer.toString(Scenario.MIN_IN_SYNC)));
+        if (WorkQueues.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
+            topic.configs()
+                    .add(new CreatableTopicConfig()
+                            .setName("moldau.queue.headers")
+                            .setValue("true"));
+        }
         if (Tiering.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
             Tiering.topicSettings()
                     .forEach((name, value) -> topic.configs()

@@ -454,6 +454,11 @@ final class SimulatedCluster {
             if (scenario.shareConsumers() > 0) {
                 admin.readFromTheBeginning(SimulatedShareConsumer.GROUP);
             }
+            if (WorkQueues.isIn(seed)) {
+                new WorkQueues(this)
+                        .groupSettings()
+                        .forEach((key, value) -> admin.setOfGroup(SimulatedShareConsumer.GROUP, key, value));
+            }
             admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);
             if (scenario.transactors() > 0) {
                 admin.create(TransactionsTopic.NAME, Scenario.TRANSACTION_PARTITIONS);

@@ -205,7 +205,18 @@ final class SimulatedProducer extends SimulatedClient {
         var builder = new BatchBuilder().producer(producerId, (short) 0, batch.firstSequence);
         long timestamp = milliseconds() - cluster().scenario().recordAgeMs();
         for (int i = 0; i < batch.count; i++) {
-            builder.append(timestamp, null, Payload.of(number, batch.firstSequence + i, padding));
+            int sequence = batch.firstSequence + i;
+            byte[] value = Payload.of(number, sequence, padding);
+            if (WorkQueues.isIn(cluster().seed())) {
+                builder.appendAt(
+                        i,
+                        timestamp,
+                        ByteBuffer.wrap(WorkQueues.key(sequence)),
+                        ByteBuffer.wrap(value),
+                        WorkQueues.headers(sequence));
+            } else {
+                builder.append(timestamp, null, value);
+            }
         }
         return builder.build();
     }

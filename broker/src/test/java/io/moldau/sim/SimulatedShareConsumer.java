@@ -145,11 +145,20 @@ final class SimulatedShareConsumer extends SimulatedClient {
                 add(request, it, held == null ? List.of() : held);
             }
         }
+        SimulatedNode node = cluster().node(broker);
+        long sentMs = milliseconds();
+        long aheadMs = node.milliseconds() - sentMs;
         var _ = send(broker, ApiKey.SHARE_FETCH, 1, request, ShareFetchResponseData.class)
                 .whenComplete((response, failure) -> {
                     Errors error = response == null ? error(failure) : Errors.forCode(response.errorCode());
                     if (response != null && error == Errors.NONE) {
-                        error = received(session, sent, response);
+                        long nowAheadMs = node.milliseconds() - milliseconds();
+                        error = received(
+                                session,
+                                sent,
+                                response,
+                                sentMs + Math.min(aheadMs, nowAheadMs),
+                                milliseconds() + Math.max(aheadMs, nowAheadMs));
                     }
                     if (error != Errors.NONE) {
                         sessions.remove(broker);
@@ -165,7 +174,9 @@ final class SimulatedShareConsumer extends SimulatedClient {
                 .setPartitionIndex(sent.id().partition());
         for (AcquiredRecords records : held) {
             // Only first deliveries come back on purpose, so that no record reaches the limit.
-            int dice = random().nextInt(records.deliveryCount() == 1 ? 0 : 2, 12);
+            boolean mayReturn = records.deliveryCount() == 1
+                    && !(calm && WorkQueues.isIn(cluster().seed()));
+            int dice = random().nextInt(mayReturn ? 0 : 2, 12);
             if (dice == 0) {
                 continue;
             }
@@ -194,7 +205,8 @@ final class SimulatedShareConsumer extends SimulatedClient {
     }
 
     /// @return the error of any partition, after which the session is given up
-    private Errors received(Session session, List<Sent> sent, ShareFetchResponseData response) {
+    private Errors received(
+            Session session, List<Sent> sent, ShareFetchResponseData response, long earliestMs, long latestMs) {
         Errors error = Errors.NONE;
         for (var topic : response.responses()) {
             for (ShareFetchResponseData.PartitionData data : topic.partitions()) {
@@ -222,6 +234,11 @@ final class SimulatedShareConsumer extends SimulatedClient {
                     data.acquiredRecords()
                             .forEach(acquired ->
                                     delivered(it, acquired, (BufferRecords) Objects.requireNonNull(data.records())));
+                    checker.responded(
+                            it.id(),
+                            ((BufferRecords) Objects.requireNonNull(data.records())).buffer(),
+                            earliestMs,
+                            latestMs);
                 }
             }
         }

@@ -87,6 +87,12 @@ class SimulationTest {
     }
 
     @Test
+    void workQueuesHold() throws Exception {
+        assertThat(assertHold(WorkQueues.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 4)))
+                .contains("delayed record delivered");
+    }
+
+    @Test
     void undeletedTopicsLoseNothing() throws Exception {
         assertThat(assertHold(Undeletes.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
                 .contains("undeleted");
