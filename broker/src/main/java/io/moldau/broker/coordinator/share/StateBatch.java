@@ -17,6 +17,7 @@ record StateBatch(long first, long last, byte state, short deliveries) {
             Comparator.comparingInt(StateBatch::deliveries).thenComparingInt(StateBatch::state);
 
     private static final int MANY = 16;
+    private static final StateBatch NOWHERE = new StateBatch(Long.MAX_VALUE, Long.MAX_VALUE, (byte) 0, (short) 0);
 
     private StateBatch between(long from, long to) {
         return new StateBatch(from, to, state, deliveries);
@@ -49,31 +50,38 @@ record StateBatch(long first, long last, byte state, short deliveries) {
     private static List<StateBatch> mergeTouched(List<StateBatch> before, List<StateBatch> added, long startOffset) {
         List<StateBatch> news = mergeAll(List.of(), added, startOffset);
         var merged = new ArrayList<StateBatch>(before.size() + 2 * news.size());
-        int next = 0;
-        long from = startOffset;
-        for (StateBatch old : before) {
-            from = Math.max(from, old.first);
-            while (from <= old.last) {
-                StateBatch young = next < news.size() ? news.get(next) : null;
-                while (young != null
-                        && young.first < from
-                        && (merged.isEmpty() || merged.getLast().last < Math.min(young.last, from - 1))) {
-                    long begin = merged.isEmpty() ? young.first : Math.max(young.first, merged.getLast().last + 1);
-                    append(merged, young.between(begin, Math.min(young.last, from - 1)));
-                    young = young.last >= from ? young : ++next < news.size() ? news.get(next) : null;
-                }
-                boolean overlaps = young != null && young.first <= from;
-                long to = young == null ? old.last : Math.min(old.last, overlaps ? young.last : young.first - 1);
-                StateBatch winner = young != null && overlaps && BY_AGE.compare(young, old) > 0 ? young : old;
-                append(merged, from == winner.first && to == winner.last ? winner : winner.between(from, to));
-                next += young != null && young.last == to ? 1 : 0;
-                from = to + 1;
+        int oldIndex = 0;
+        int newIndex = 0;
+        long from = Math.max(0, startOffset);
+        while (true) {
+            oldIndex = firstReaching(before, oldIndex, from);
+            newIndex = firstReaching(news, newIndex, from);
+            StateBatch old = oldIndex < before.size() ? before.get(oldIndex) : NOWHERE;
+            StateBatch young = newIndex < news.size() ? news.get(newIndex) : NOWHERE;
+            from = Math.max(from, Math.min(old.first, young.first));
+            if (from == Long.MAX_VALUE) {
+                break;
             }
-        }
-        for (StateBatch young : news.subList(next, news.size())) {
-            append(merged, young.between(Math.max(young.first, from), young.last));
+            long to = Math.min(Math.min(old.sameUntil(from), young.sameUntil(from)), Long.MAX_VALUE - 1);
+            StateBatch winner =
+                    old.first > from || (young.first <= from && BY_AGE.compare(young, old) > 0) ? young : old;
+            append(merged, from == winner.first && to == winner.last ? winner : winner.between(from, to));
+            from = to + 1;
         }
         return List.copyOf(merged);
+    }
+
+    private static int firstReaching(List<StateBatch> batches, int index, long offset) {
+        int at = index;
+        while (at < batches.size() && batches.get(at).last < offset) {
+            at++;
+        }
+        return at;
+    }
+
+    /// The last offset that this covers, or does not cover, as it does `from`.
+    private long sameUntil(long from) {
+        return first > from ? first - 1 : last;
     }
 
     private static void append(List<StateBatch> merged, StateBatch batch) {
