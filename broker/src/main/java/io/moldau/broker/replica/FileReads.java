@@ -1,6 +1,5 @@
 package io.moldau.broker.replica;
 
-import io.moldau.broker.request.Sendfile;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.FileRecords;
@@ -24,15 +23,7 @@ public final class FileReads {
         this.memory = memory;
     }
 
-    /// The same records: in memory if they are few, else still in the file. Takes over the reference.
-    ///
-    /// @param loaded bytes of the same response that are in memory already
-    public RecordBytes inMemoryIfFew(RecordBytes records, long loaded) throws IOException {
-        int size = records.sizeInBytes();
-        return size == 0 || Sendfile.isBetter(size, loaded) ? records : inMemory(records);
-    }
-
-    /// The same records in memory, however many. Takes over the reference.
+    /// The same records in memory. Takes over the reference.
     public RecordBytes inMemory(RecordBytes records) throws IOException {
         if (!(records instanceof FileRecords file)) {
             return records;

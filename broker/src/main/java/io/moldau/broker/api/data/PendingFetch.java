@@ -8,6 +8,7 @@ import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.RecordParts;
 import io.moldau.broker.request.RequestContext;
+import io.moldau.broker.request.Sendfile;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
@@ -393,7 +394,10 @@ final class PendingFetch implements Runnable {
             return read;
         }
         try {
-            RecordBytes ready = services.files().inMemoryIfFew(data.records(), before);
+            RecordBytes found = data.records();
+            RecordBytes ready = found.sizeInBytes() == 0 || Sendfile.isBetter(found.sizeInBytes(), before)
+                    ? found
+                    : services.files().inMemory(found);
             if (ready instanceof LogSlice region && region.sizeInBytes() > 0) {
                 prepareToSend(region);
             }
