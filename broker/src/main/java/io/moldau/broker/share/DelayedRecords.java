@@ -141,9 +141,13 @@ final class DelayedRecords {
         }
     }
 
+    boolean hasReopened() {
+        return !isRescanning() && !storedOpen.isEmpty();
+    }
+
     /// In the order in which they had left; empty until the rescan has ended.
     List<Reopened> takeReopened() {
-        if (isRescanning() || storedOpen.isEmpty()) {
+        if (!hasReopened()) {
             return List.of();
         }
         List<Reopened> all = reopened.stream()

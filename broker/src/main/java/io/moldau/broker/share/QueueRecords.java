@@ -82,6 +82,7 @@ final class QueueRecords implements RecordLedger {
     private boolean hasProgress;
     private long earliestExpiryMs = RecordFacts.NEVER;
     private long nextSweepNanos;
+    private long nextEndNanos;
     private long countedBytes;
     private long exhausted;
     private boolean closed;
@@ -102,6 +103,7 @@ final class QueueRecords implements RecordLedger {
         this.position = start;
         this.unsavedFrom = start;
         this.nextSweepNanos = nowNanos;
+        this.nextEndNanos = nowNanos;
         for (RecordRun run : runs) {
             if (run.last() >= start && run.first() < logEnd) {
                 restored.put(run.first(), run.between(run.first(), Math.min(run.last(), logEnd - 1)));
@@ -235,7 +237,7 @@ final class QueueRecords implements RecordLedger {
             sweep(now);
         }
         count();
-        return ending.isEmpty() ? null : endAll(terms, now);
+        return ending.isEmpty() || nextEndNanos - now.nanos() > 0 ? null : endAll(terms, now);
     }
 
     private boolean isFirstReadyExpired(Now now) {
@@ -302,11 +304,14 @@ final class QueueRecords implements RecordLedger {
 
     /// How long until [#tick] has something to do; [Long#MAX_VALUE] for never.
     long nanosUntilTick(Now now) {
-        if (!ending.isEmpty() || isFirstReadyExpired(now)) {
+        if (isFirstReadyExpired(now) || (delays != null && delays.hasReopened())) {
             return 0;
         }
         QueuedRecord held = window.firstHeld();
         long wait = held == null ? Long.MAX_VALUE : held.notBeforeNanos - now.nanos();
+        if (!ending.isEmpty()) {
+            wait = Math.min(wait, nextEndNanos - now.nanos());
+        }
         if (delays != null && delays.size() > 0 && !delays.isRescanning()) {
             wait = Math.min(wait, nanosUntil(dueBudget() > 0 ? delays.firstDueMs() : Long.MAX_VALUE, now));
         }
@@ -486,6 +491,7 @@ final class QueueRecords implements RecordLedger {
                 offer(record, nowNanos);
             } else if (record.stage == Stage.ENDING) {
                 ending.add(record);
+                nextEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
             }
         }
         count();

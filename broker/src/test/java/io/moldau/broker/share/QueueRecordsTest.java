@@ -1,0 +1,215 @@
+package io.moldau.broker.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.config.HeaderFilter;
+import io.moldau.broker.replica.HeapMemory;
+import io.moldau.broker.share.InFlightRecords.AcknowledgeTerms;
+import io.moldau.broker.share.InFlightRecords.DeliveryTerms;
+import io.moldau.broker.share.InFlightRecords.Snapshot;
+import io.moldau.broker.share.InFlightRecords.Span;
+import io.moldau.broker.share.InFlightRecords.UnlockTerms;
+import io.moldau.broker.share.InFlightRecords.Verdict;
+import io.moldau.common.memory.MemoryShare;
+import io.moldau.common.memory.MemoryUse;
+import io.moldau.testing.Seeds;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// A work queue on a log of facts, with the coordinator's state beside it.
+class QueueRecordsTest {
+
+    private static final UnlockTerms UNLOCK = new UnlockTerms(5, false);
+    private static final QueueSettings DELAYS =
+            new QueueSettings(true, QueueSettings.Backoff.NONE, 0, false, false, HeaderFilter.ALL);
+
+    private final List<RecordFacts> log = new ArrayList<>();
+    private final TreeMap<Long, RecordRun> storedRuns = new TreeMap<>();
+    private final MemoryShare windows = MemoryShare.unlimited(MemoryUse.QUEUE_WINDOWS);
+    private final ShareCounters counters = new ShareCounters();
+    private MemoryShare waiting = MemoryShare.unlimited(MemoryUse.DELAYED_RECORDS);
+    private Snapshot stored = new Snapshot(0, 0, List.of());
+    private long nowMs;
+
+    private QueueRecords.Now now() {
+        return new QueueRecords.Now(nowMs, nowMs * 1_000_000);
+    }
+
+    private void append(int key, long dueMs, long expiresMs) {
+        log.add(new RecordFacts(log.size(), 10, key, 0, dueMs, expiresMs));
+    }
+
+    private QueueRecords load(QueueSettings settings) throws IOException {
+        var services = new QueuePartition.Services(windows, waiting, new HeapMemory(), new Random(1), counters);
+        return new QueueRecords(
+                settings,
+                services,
+                stored.startOffset(),
+                List.copyOf(storedRuns.values()),
+                QueueState.decode(stored.queue()),
+                log.size(),
+                now().nanos());
+    }
+
+    private void store(QueueRecords queue, Verdict.Accepted change) {
+        stored = queue.snapshot(change.spans());
+        for (RecordRun run : stored.runs()) {
+            for (long offset = run.first(); offset <= run.last(); offset++) {
+                storedRuns.merge(
+                        offset,
+                        run.between(offset, offset),
+                        (old, young) -> old.state().isFinal() ? old : young);
+            }
+        }
+        queue.complete(change, true, now().nanos());
+    }
+
+    private RecordFacts.Scan scan(long from, long end, boolean onlyDelayed) {
+        return new RecordFacts.Scan(
+                from,
+                end,
+                log.subList((int) from, (int) end).stream()
+                        .filter(it -> !onlyDelayed || it.isDelayed())
+                        .toList());
+    }
+
+    /// One background step, and one fetch.
+    private List<Long> fetch(QueueRecords queue) {
+        long end = Math.min(log.size(), queue.position() + queue.scanBudget());
+        queue.scanned(scan(queue.position(), end, false), now());
+        Span rescan = queue.rescan();
+        if (rescan != null) {
+            queue.rescanned(scan(rescan.first(), Math.min(rescan.last() + 1, rescan.first() + 1_500), true));
+        }
+        Verdict.Accepted ended = queue.tick(UNLOCK, now());
+        if (ended != null) {
+            store(queue, ended);
+        }
+        return queue.take("m", new DeliveryTerms(500, 500, true, 2_000, 5, 1L << 50), 1 << 20, now()).records().stream()
+                .map(QueuedRecord::offset)
+                .toList();
+    }
+
+    private void acknowledge(QueueRecords queue, List<Long> offsets, byte type) {
+        var all = offsets.stream()
+                .map(it -> new Acknowledgement(it, it, List.of(type)))
+                .toList();
+        if (!all.isEmpty()) {
+            store(queue, (Verdict.Accepted)
+                    queue.acknowledge("m", all, new AcknowledgeTerms(true, 5, 1L << 50, false), now().nanos()));
+        }
+    }
+
+    @Seeds
+    void everyRecordIsAcceptedOnceAndNoneEarlyWithLittleMemoryAndNewLeaders(long seed) throws IOException {
+        var random = new Random(seed);
+        waiting = new MemoryShare(MemoryUse.DELAYED_RECORDS, 3L * DueIndex.CHUNK_BYTES);
+        for (int i = 0; i < 5_000; i++) {
+            append(0, random.nextInt(5) == 0 ? -1 : random.nextInt(10_000), RecordFacts.NEVER);
+        }
+        var accepted = new HashSet<Long>();
+        QueueRecords queue = load(DELAYS);
+        for (int step = 0; step < 2_000 && accepted.size() < log.size(); step++) {
+            nowMs += random.nextInt(60);
+            List<Long> offsets = fetch(queue);
+            assertThat(offsets).allMatch(it -> log.get(it.intValue()).dueMs() <= nowMs && !accepted.contains(it));
+            List<Long> done =
+                    offsets.stream().filter(_ -> random.nextInt(50) > 0).toList();
+            acknowledge(queue, done, Acknowledgement.ACCEPT);
+            accepted.addAll(done);
+            var _ = queue.release("m", UNLOCK, now().nanos());
+            assertThat(waiting.used()).isLessThanOrEqualTo(waiting.limit());
+            if (random.nextInt(30) == 0) {
+                queue.close();
+                queue = load(DELAYS);
+            }
+        }
+        assertThat(accepted).hasSize(log.size());
+        assertThat(waiting.evictions()).isPositive();
+        queue.close();
+        assertThat(waiting.used() + windows.used()).isZero();
+    }
+
+    @Test
+    void waitingRecordsTakeUnder32BytesAndHoldUpNothing() throws IOException {
+        for (int i = 0; i < 50_000; i++) {
+            append(0, 1_000_000 + i, RecordFacts.NEVER);
+        }
+        append(0, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(DELAYS);
+        var delivered = new ArrayList<Long>();
+        for (int step = 0; step < 30; step++) {
+            delivered.addAll(fetch(queue));
+        }
+        assertThat(delivered).containsExactly(50_000L);
+        assertThat(waiting.used() + windows.used()).isLessThan(32 * 50_000);
+        acknowledge(queue, delivered, Acknowledgement.ACCEPT);
+        assertThat(stored.runs()).hasSize(1);
+        assertThat(stored.queue().size()).isLessThan(40);
+        assertThat(stored.doneAboveStart()).isEqualTo(1);
+    }
+
+    @Test
+    void aKeyInBackOffHoldsUpOnlyItself() throws IOException {
+        List.of(1, 2, 1, 2).forEach(key -> append(key, -1, RecordFacts.NEVER));
+        QueueRecords queue = load(
+                new QueueSettings(false, new QueueSettings.Backoff(100, 250, 2, 0), 0, false, true, HeaderFilter.ALL));
+        assertThat(fetch(queue)).containsExactly(0L, 1L);
+        acknowledge(queue, List.of(0L), Acknowledgement.RELEASE);
+        acknowledge(queue, List.of(1L), Acknowledgement.ACCEPT);
+        assertThat(fetch(queue)).containsExactly(3L);
+        for (int waitMs : List.of(100, 200, 250, 250)) {
+            nowMs += waitMs - 1;
+            assertThat(fetch(queue)).isEmpty();
+            nowMs++;
+            assertThat(fetch(queue)).containsExactly(0L);
+            acknowledge(queue, List.of(0L), Acknowledgement.RELEASE);
+        }
+        assertThat(fetch(queue)).containsExactly(2L);
+        assertThat(QueueState.decode(stored.queue()).dead()).isEqualTo(1);
+    }
+
+    @Test
+    void recordsExpireWhereverTheyWait() throws IOException {
+        append(1, -1, RecordFacts.NEVER);
+        append(1, -1, 500);
+        append(2, 1_000, 900);
+        append(3, 1_000, 100 * 86_400_000L);
+        QueueRecords queue = load(DELAYS);
+        nowMs = 1_000;
+        assertThat(fetch(queue)).containsExactly(0L, 3L);
+        assertThat(counters.expired()).isEqualTo(2);
+    }
+
+    @Test
+    void recordsKeepWaitingWhenTheTopicsSettingIsSwitchedOff() throws IOException {
+        append(0, 1_000, RecordFacts.NEVER);
+        append(0, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(DELAYS);
+        acknowledge(queue, fetch(queue), Acknowledgement.ACCEPT);
+        queue = load(QueueSettings.NONE);
+        assertThat(fetch(queue)).isEmpty();
+        nowMs = 1_000;
+        assertThat(fetch(queue)).containsExactly(0L);
+        acknowledge(queue, List.of(0L), Acknowledgement.ACCEPT);
+        assertThat(fetch(queue)).isEmpty();
+        assertThat(queue.readsHeaders()).isFalse();
+    }
+
+    @Test
+    void theStoredStateOfLevel4IsRead() throws IOException {
+        var delays = new QueueState.Delays(1, 9, 2, 1_000, 3, new TreeMap<>(Map.of(2L, 1, 7L, 0)));
+        assertThat(QueueState.decode(
+                        ByteString.fromHex("01" + "0500000000000000" + "0607" + "021204d00f06" + "00010500")))
+                .isEqualTo(new QueueState(5, 6, 7, delays));
+        assertThatThrownBy(() -> QueueState.decode(ByteString.fromHex("02"))).hasMessageContaining("format version 2");
+    }
+}
