@@ -54,6 +54,7 @@
 
     <kafka.version>4.4.0</kafka.version>
     <kafka.suite.version>4.3.1</kafka.suite.version> <!-- of the test jars that peer-suites runs -->
+    <rabbitmq.client.version>5.25.0</rabbitmq.client.version> <!-- for the benchmark of work queues -->
     <netty.version>4.2.18.Final</netty.version>
     <ratis.version>3.3.0</ratis.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -120,6 +121,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${rabbitmq.client.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// The objects of a JVM that survive a full collection.
-record LiveHeap(Map<String, Long> bytesByClass) {
+public record LiveHeap(Map<String, Long> bytesByClass) {
     private static final Pattern ROW = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +(\\S+)");
 
     /// Pauses the process for the collection.
-    static LiveHeap of(long pid) throws IOException, InterruptedException {
+    public static LiveHeap of(long pid) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         var command = new ProcessBuilder(
                 jcmd, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", Long.toString(pid), "GC.class_histogram");
@@ -30,12 +30,12 @@ record LiveHeap(Map<String, Long> bytesByClass) {
         return new LiveHeap(bytes);
     }
 
-    long bytes() {
+    public long bytes() {
         return bytesByClass.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /// The classes that have grown most, with their growth in bytes.
-    List<Map.Entry<String, Long>> grownSince(LiveHeap earlier, int count) {
+    public List<Map.Entry<String, Long>> grownSince(LiveHeap earlier, int count) {
         return bytesByClass.entrySet().stream()
                 .map(it -> Map.entry(it.getKey(), it.getValue() - earlier.bytesByClass.getOrDefault(it.getKey(), 0L)))
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

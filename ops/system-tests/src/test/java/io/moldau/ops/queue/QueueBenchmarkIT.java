@@ -1,0 +1,112 @@
+package io.moldau.ops.queue;
+
+import static io.moldau.wire.record.QueueHeaders.DELIVER_AFTER;
+import static io.moldau.wire.record.QueueHeaders.EXPIRES_AFTER;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.moldau.ops.chaos.cluster.ClusterPlan;
+import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.ops.node.NodeProcess;
+import io.moldau.ops.queue.OrderRun.Trouble;
+import io.moldau.testing.LongForm;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Measures work queues on nodes with the launcher's own heap and JVM options. It asserts the records and prints the
+/// figures. System properties that begin with `moldau.queue.` set the sizes.
+@LongForm(shortForm = "QueueIT")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class QueueBenchmarkIT {
+
+    private static final int ORDERED = Integer.getInteger("moldau.queue.ordered", 300_000);
+    private static final int PAIRS = Integer.getInteger("moldau.queue.pairs", 3);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void delayedRecordsComeOnTimeThroughALeaderKill() throws Exception {
+        var plan = ClusterPlan.of(Subject.MOLDAU, folder).combined(3).asShipped();
+        Queues.NODE_SETTINGS.forEach(plan::with);
+        try (var cluster = ClusterProcesses.start(plan);
+                var queues = new Queues(cluster.bootstrap())) {
+            new DelayRun(cluster, queues).run();
+        }
+    }
+
+    @Test
+    void orderOfKeysHoldsThroughCrashesAndPoison() throws Exception {
+        try (var node = start("replicated");
+                var queues = new Queues(node.bootstrap())) {
+            var crashing = new OrderRun(queues, "crashing", ORDERED, Trouble.CRASHES);
+            print("order: %.0f records/s with %s", crashing.run(), crashing);
+            for (int pair = 0; pair < PAIRS; pair++) {
+                double healthy = new OrderRun(queues, "healthy-" + pair, ORDERED, Trouble.NONE).run();
+                double poisoned = new OrderRun(queues, "poisoned-" + pair, ORDERED, Trouble.POISON).run();
+                print(
+                        "order: %.0f records/s, %.0f with one of %d keys poisoned, ratio %.2f",
+                        healthy, poisoned, OrderRun.KEYS, poisoned / healthy);
+            }
+        }
+    }
+
+    @Test
+    void rateOfAPlainGroupAndOneWithAllFeatures() throws Exception {
+        try (var node = start("replicated");
+                var queues = new Queues(node.bootstrap())) {
+            var plain = plain(node, queues);
+            print("rate: plain: %s", plain);
+            queues.create(
+                    "all",
+                    Queues.WITH_HEADERS,
+                    Map.of(
+                            "moldau.share.order", "key",
+                            "moldau.share.retry.backoff.ms", "100",
+                            "moldau.share.ttl.ms", "3600000",
+                            "moldau.share.filter", "type=order|refund"));
+            var all = RateRun.measure(new ShareTransport(
+                    queues, "all", node.pid(), "type", "order", DELIVER_AFTER, 1, EXPIRES_AFTER, 3_600_000));
+            print("rate: all features: %s", all);
+            print("rate: all features / plain: %s", all.relativeTo(plain));
+        }
+    }
+
+    @Test
+    void rabbitQuorumQueueWithEqualDurability() throws Exception {
+        assumeTrue(RabbitServer.isInstalled(), "Debian's rabbitmq-server is not installed.");
+        RateRun.Result rabbit;
+        try (var server = RabbitServer.start(folder.resolve("rabbit"))) {
+            rabbit = RateRun.measure(new RabbitTransport(server));
+            print("rabbit: RabbitMQ: %s", rabbit);
+        }
+        try (var node = start("flushed");
+                var queues = new Queues(node.bootstrap())) {
+            var moldau = plain(node, queues);
+            print("rabbit: Moldau: %s", moldau);
+            print("rabbit: Moldau / RabbitMQ: %s", moldau.relativeTo(rabbit));
+        }
+    }
+
+    private static RateRun.Result plain(NodeProcess node, Queues queues) throws Exception {
+        queues.create("plain", Map.of(), Map.of());
+        return RateRun.measure(new ShareTransport(queues, "plain", node.pid()));
+    }
+
+    private NodeProcess start(String durability) {
+        return NodeProcess.start(
+                Map.of("MOLDAU_HEAP", "", "MOLDAU_JVM_OPTS", ""),
+                folder.resolve("data"),
+                Queues.options(Map.of("admin.listener", "", "moldau.durability", durability)));
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+    static void print(String format, Object... values) {
+        System.out.println("QUEUE " + String.format(Locale.ROOT, format, values));
+    }
+}
