@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -46,11 +47,18 @@ class CommandJsonTest {
                 "1",
                 "transaction.state.log.num.partitions",
                 "1",
+                "share.coordinator.state.topic.num.partitions",
+                "1",
+                "group.share.min.heartbeat.interval.ms",
+                "200",
+                "group.share.heartbeat.interval.ms",
+                "200",
                 "group.initial.rebalance.delay.ms",
                 "0")) {
             bootstrap = node.bootstrapServers();
             topics();
             groups();
+            queue();
             transactions();
             redrive();
             access();
@@ -102,6 +110,20 @@ class CommandJsonTest {
         ask("topics move", "orders 0 --replicas 1");
         ask("brokers undrain", "1");
         ask("topics delete-records", "orders -p 0 --before-offset 0 --execute");
+    }
+
+    private void queue() throws IOException {
+        ask("topics create", "jobs");
+        ask("produce", "jobs");
+        ask("configs set", "group workers share.auto.offset.reset=earliest");
+        try (var consumer = new KafkaShareConsumer<>(
+                Map.of("bootstrap.servers", bootstrap, "group.id", "workers"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of("jobs"));
+            Await.whileTrue(() -> consumer.poll(Duration.ofMillis(100)).isEmpty());
+            ask("queue status", "workers");
+        }
     }
 
     private void groups() throws IOException {
