@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OldDirectoriesIT {
 
     /// The commit that wrote the directories of each level of `moldau.version`, from level 0 on.
-    private static final List<String> RELEASES = List.of("0a734be9", "56009bb1", "1ed55fc0", "e1c42f86");
+    private static final List<String> RELEASES = List.of("0a734be9", "56009bb1", "1ed55fc0", "e1c42f86", "268a3c17");
 
     @TempDir
     private Path folder;
