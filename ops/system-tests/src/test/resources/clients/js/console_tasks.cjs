@@ -286,6 +286,7 @@ const PAGES = [
       await page.waitForSelector('#members');
       await page.screenshot({ path: path.join(pictures, `group-${id}.png`), fullPage: true });
     }
+    same(['Total', '', '0', '0'], (await rowsOf(page, '#queue', 2))[0].slice(0, 4), 'the queue of workers');
   });
 
   await check('the largest topic, and who reads a topic', async () => {
