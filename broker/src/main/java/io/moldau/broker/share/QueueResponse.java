@@ -118,6 +118,8 @@ final class QueueResponse extends OutputStream {
                         selected.add(records);
                         handled++;
                     }
+                } else {
+                    records.skipBody();
                 }
             }
             ByteBuffer header = selected.header();

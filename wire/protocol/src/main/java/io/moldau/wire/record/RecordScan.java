@@ -177,6 +177,16 @@ public final class RecordScan implements AutoCloseable {
         }
     }
 
+    /// Passes the rest of the record in place of [#readBody], and does not promise to check its fields.
+    public void skipBody() {
+        if (recordEnd <= windowStart + end) {
+            at = (int) (recordEnd - windowStart);
+            bodyUnread = false;
+        } else {
+            readBody(null);
+        }
+    }
+
     private void readHeader(HeaderSink sink) {
         if (headerName == null || headerValue == null) {
             headerName = new FieldStart();

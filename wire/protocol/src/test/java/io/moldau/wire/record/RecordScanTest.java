@@ -50,6 +50,25 @@ class RecordScanTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
+    void skipsRecordsInsideAndAcrossWindows(Compression codec) {
+        RecordBatch source = batch(codec, 0, 7, RecordScan.WINDOW_BYTES - 30, 5, 200_000, 1, 9);
+        try (var scan = new RecordScan().open(source, source.payload(), Long.MAX_VALUE);
+                var copy = new RewrittenBatch(source, Compression.NONE, 0, null)) {
+            while (scan.next()) {
+                if (scan.index() % 2 == 0) {
+                    scan.skipBody();
+                } else {
+                    copy.add(scan);
+                }
+            }
+            var all = source.records(DecompressionLimits.DEFAULT);
+            assertThat(RecordBatch.at(copy.build()).records(DecompressionLimits.DEFAULT))
+                    .containsExactly(all.get(1), all.get(3), all.get(5));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
     void anyCorruptByteIsReportedAsMalformedOrHarmless(Compression codec) {
         ByteBuffer valid = batch(codec, 3, 200, 0).slice();
         int refused = 0;
