@@ -251,7 +251,16 @@ final class QueueRecords implements RecordLedger {
             admit(waiting.removeFirst(), true, 0, now.nanos());
         }
         waiting.refillIfEmpty(position);
-        if (!settings.headers() && waiting.isEmpty() && window.delayed().isEmpty() && position >= waiting.storedEnd()) {
+        dropUnusedDelays();
+    }
+
+    /// As soon as the last waiting record is finished, or the next record with a due time would keep the headers on.
+    private void dropUnusedDelays() {
+        if (delays != null
+                && !settings.headers()
+                && delays.isEmpty()
+                && window.delayed().isEmpty()
+                && position >= delays.storedEnd()) {
             delays = null;
             hasProgress = true;
         }
@@ -494,6 +503,7 @@ final class QueueRecords implements RecordLedger {
                 nextEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
             }
         }
+        dropUnusedDelays();
         count();
     }
 

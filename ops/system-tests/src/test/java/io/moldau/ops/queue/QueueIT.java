@@ -5,6 +5,7 @@ import static io.moldau.ops.queue.Queues.job;
 import static io.moldau.wire.record.QueueHeaders.DELIVER_AFTER;
 import static io.moldau.wire.record.QueueHeaders.DELIVER_AT;
 import static io.moldau.wire.record.QueueHeaders.EXPIRES_AT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,6 +126,21 @@ class QueueIT {
     }
 
     @Test
+    void headersThatAreSwitchedOffCountUntilNoRecordWaits() throws Exception {
+        queues.create("off", WITH_HEADERS, Map.of());
+        send("none", List.of(job("off", null, "waits", DELIVER_AFTER, 1_000), job("off", null, "now")));
+        var got = new ArrayList<>(receive("off", 1, ACCEPT_ALL));
+
+        queues.setOfTopic("off", "moldau.queue.headers", "false");
+        got.addAll(receive("off", 2 - got.size(), ACCEPT_ALL));
+        send("none", List.of(job("off", null, "ignored", DELIVER_AFTER, HOUR_MS)));
+
+        Delivery waits = only(got, "waits");
+        assertThat(waits.atMs()).isGreaterThanOrEqualTo(waits.record().timestamp() + 1_000);
+        assertThat(receive("off", 1, ACCEPT_ALL)).extracting(Delivery::value).containsExactly("ignored");
+    }
+
+    @Test
     void retriesBackOffUpToTheMaximum() throws Exception {
         boolean timed = Boolean.getBoolean("moldau.long");
         long firstMs = timed ? 1_000 : 100;
@@ -173,6 +189,10 @@ class QueueIT {
         assertThat(letters)
                 .extracting(ConsumerRecord::value)
                 .containsExactlyInAnyOrder("by header", "by ttl", "before due");
+        assertThat(letters)
+                .filteredOn(it -> it.value().equals("by header"))
+                .extracting(it -> new String(it.headers().lastHeader("trace").value(), UTF_8))
+                .containsExactly("t-1");
     }
 
     @Test

@@ -63,6 +63,16 @@ final class Queues implements AutoCloseable {
         Await.until("the topic " + name, () -> admin.listTopics().names().get().contains(name));
     }
 
+    void setOfTopic(String name, String key, String value) throws Exception {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
+        Await.until(
+                key,
+                () -> admin.describeConfigs(List.of(topic)).all().get().values().stream()
+                        .allMatch(it -> value.equals(it.get(key).value())));
+    }
+
     KafkaProducer<String, String> producer(Map<String, Object> settings) {
         return new KafkaProducer<>(
                 with(Map.of("bootstrap.servers", bootstrap), settings), new StringSerializer(), new StringSerializer());
