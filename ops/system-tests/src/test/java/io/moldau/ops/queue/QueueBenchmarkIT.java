@@ -60,20 +60,23 @@ class QueueBenchmarkIT {
     void rateOfAPlainGroupAndOneWithAllFeatures() throws Exception {
         try (var node = start("replicated");
                 var queues = new Queues(node.bootstrap())) {
-            var plain = plain(node, queues);
-            print("rate: plain: %s", plain);
-            queues.create(
-                    "all",
-                    Queues.WITH_HEADERS,
-                    Map.of(
-                            "moldau.share.order", "key",
-                            "moldau.share.retry.backoff.ms", "100",
-                            "moldau.share.ttl.ms", "3600000",
-                            "moldau.share.filter", "type=order|refund"));
-            var all = RateRun.measure(new ShareTransport(
-                    queues, "all", node.pid(), "type", "order", DELIVER_AFTER, 1, EXPIRES_AFTER, 3_600_000));
-            print("rate: all features: %s", all);
-            print("rate: all features / plain: %s", all.relativeTo(plain));
+            // The second round of each runs on compiled code that has seen both.
+            for (int round = 1; round <= 2; round++) {
+                var plain = plain(node, queues, "plain-" + round);
+                print("rate: plain: %s", plain);
+                var all = withAllFeatures(node, queues, "all-" + round);
+                print("rate: all features: %s", all);
+                print("rate: all features / plain: %s", all.relativeTo(plain));
+            }
+        }
+    }
+
+    /// For comparing builds: it also runs with the `moldau.launcher` of a release without work queues.
+    @Test
+    void plainGroupAlone() throws Exception {
+        try (var node = start("replicated");
+                var queues = new Queues(node.bootstrap())) {
+            print("plain: %s", plain(node, queues, "plain"));
         }
     }
 
@@ -87,15 +90,28 @@ class QueueBenchmarkIT {
         }
         try (var node = start("flushed");
                 var queues = new Queues(node.bootstrap())) {
-            var moldau = plain(node, queues);
+            var moldau = plain(node, queues, "plain");
             print("rabbit: Moldau: %s", moldau);
             print("rabbit: Moldau / RabbitMQ: %s", moldau.relativeTo(rabbit));
         }
     }
 
-    private static RateRun.Result plain(NodeProcess node, Queues queues) throws Exception {
-        queues.create("plain", Map.of(), Map.of());
-        return RateRun.measure(new ShareTransport(queues, "plain", node.pid()));
+    private static RateRun.Result plain(NodeProcess node, Queues queues, String name) throws Exception {
+        queues.create(name, Map.of(), Map.of());
+        return RateRun.measure(new ShareTransport(queues, name, node.pid()));
+    }
+
+    private static RateRun.Result withAllFeatures(NodeProcess node, Queues queues, String name) throws Exception {
+        queues.create(
+                name,
+                Queues.WITH_HEADERS,
+                Map.of(
+                        "moldau.share.order", "key",
+                        "moldau.share.retry.backoff.ms", "100",
+                        "moldau.share.ttl.ms", "3600000",
+                        "moldau.share.filter", "type=order|refund"));
+        return RateRun.measure(new ShareTransport(
+                queues, name, node.pid(), "type", "order", DELIVER_AFTER, 1, EXPIRES_AFTER, 3_600_000));
     }
 
     private NodeProcess start(String durability) {
