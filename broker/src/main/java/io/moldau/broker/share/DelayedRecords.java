@@ -4,6 +4,7 @@ import io.moldau.broker.share.DueIndex.Place;
 import io.moldau.common.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,14 +20,18 @@ final class DelayedRecords {
     private static final Place LAST = new Place(Long.MAX_VALUE, Long.MAX_VALUE);
 
     /// A record that had left, and was not finished when the state was stored.
-    record Reopened(RecordFacts facts, int deliveries) {}
+    record Reopened(RecordFacts facts, int deliveries) {
+        private Place place() {
+            return new Place(facts.dueMs(), facts.offset());
+        }
+    }
 
     private final MemoryShare memory;
     private final DueIndex index;
     private final long from;
     private final long storedEnd;
     private final TreeMap<Long, Integer> storedOpen;
-    private final List<Reopened> reopened = new ArrayList<>();
+    private final Map<Integer, List<Reopened>> reopenedByKey = new HashMap<>();
     private Place cursor;
 
     /// Records from here on are only counted.
@@ -126,7 +131,9 @@ final class DelayedRecords {
         for (RecordFacts record : scan.records()) {
             Integer deliveries = storedOpen.get(record.offset());
             if (deliveries != null) {
-                reopened.add(new Reopened(record, deliveries));
+                reopenedByKey
+                        .computeIfAbsent(record.key(), _ -> new ArrayList<>())
+                        .add(new Reopened(record, deliveries));
             } else {
                 var _ = add(record);
             }
@@ -145,16 +152,45 @@ final class DelayedRecords {
         return !isRescanning() && !storedOpen.isEmpty();
     }
 
+    /// Whether the rescan may still find records that had left.
+    boolean isReopening() {
+        return isRescanning() && !storedOpen.isEmpty();
+    }
+
+    /// Those with the key of an undelivered record that had their turn before it, in the order in which they had left.
+    List<Reopened> takeReopenedBefore(RecordFacts later) {
+        List<Reopened> ofKey = later.key() == 0 || storedOpen.isEmpty() ? null : reopenedByKey.get(later.key());
+        if (ofKey == null) {
+            return List.of();
+        }
+        ofKey.sort(Comparator.comparing(Reopened::place));
+        int count = ofKey.size();
+        while (count > 0 && !precedes(ofKey.get(count - 1), later)) {
+            count--;
+        }
+        List<Reopened> taken = List.copyOf(ofKey.subList(0, count));
+        ofKey.subList(0, count).clear();
+        taken.forEach(it -> storedOpen.remove(it.facts().offset()));
+        return taken;
+    }
+
+    /// The order within a key is not stored, but only the first of a key is ever delivered.
+    private boolean precedes(Reopened one, RecordFacts other) {
+        return one.deliveries() > 0
+                || other.offset() >= storedEnd
+                || (one.facts().offset() < other.offset() && one.facts().dueMs() <= other.timestampMs());
+    }
+
     /// In the order in which they had left; empty until the rescan has ended.
     List<Reopened> takeReopened() {
         if (!hasReopened()) {
             return List.of();
         }
-        List<Reopened> all = reopened.stream()
-                .sorted(Comparator.comparing(
-                        it -> new Place(it.facts().dueMs(), it.facts().offset())))
+        List<Reopened> all = reopenedByKey.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Reopened::place))
                 .toList();
-        reopened.clear();
+        reopenedByKey.clear();
         storedOpen.clear();
         return all;
     }
@@ -192,7 +228,7 @@ final class DelayedRecords {
     long advanceTo(long logStart) {
         long lost = storedOpen.headMap(logStart).size();
         storedOpen.headMap(logStart).clear();
-        reopened.removeIf(it -> it.facts().offset() < logStart);
+        reopenedByKey.values().forEach(ofKey -> ofKey.removeIf(it -> it.facts().offset() < logStart));
         lowestOutside = Math.max(lowestOutside, logStart);
         if (isRescanning() && rescanPosition < logStart) {
             moveRescan(logStart);

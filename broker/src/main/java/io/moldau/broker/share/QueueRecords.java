@@ -134,7 +134,16 @@ final class QueueRecords implements RecordLedger {
     int scanBudget() {
         int room = room(MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD));
         boolean worthIt = window.readyCount() == 0 || (window.readyCount() < READ_AHEAD && room >= MIN_UNFINISHED);
-        return worthIt ? Math.clamp(room, 0, MAX_SCAN) : 0;
+        if (settings.keyOrder() && delays != null && delays.isReopening()) {
+            // A record would pass a due one with its key that has not been found yet.
+            return 0;
+        }
+        return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
+    }
+
+    /// After a load, a due record would pass an unfinished one with its key that has not been read again.
+    private boolean restoresOrder() {
+        return settings.keyOrder() && delays != null && position < delays.storedEnd();
     }
 
     private int room(int most) {
@@ -151,16 +160,16 @@ final class QueueRecords implements RecordLedger {
         for (RecordFacts record : scan.records()) {
             if (delays != null && delays.governs(record)) {
                 if (record.offset() >= delays.storedEnd() && !delays.add(record)) {
-                    admit(record, true, 0, now.nanos());
+                    admitInTurn(record, true, 0, now.nanos());
                 }
                 continue;
             }
             RecordRun stored = restoredAt(record.offset());
             if (stored == null || !stored.state().isFinal()) {
-                admit(record, false, stored == null ? 0 : stored.deliveryCount(), now.nanos());
+                admitInTurn(record, false, stored == null ? 0 : stored.deliveryCount(), now.nanos());
             }
         }
-        hasProgress |= window.size() - before < scan.end() - position;
+        hasProgress |= window.size() - before != scan.end() - position;
         position = scan.end();
         skipFinished();
         count();
@@ -198,6 +207,15 @@ final class QueueRecords implements RecordLedger {
         }
     }
 
+    private void admitInTurn(RecordFacts facts, boolean delayed, int deliveries, long nowNanos) {
+        if (delays != null && deliveries == 0) {
+            for (DelayedRecords.Reopened earlier : delays.takeReopenedBefore(facts)) {
+                admit(earlier.facts(), true, earlier.deliveries(), nowNanos);
+            }
+        }
+        admit(facts, delayed, deliveries, nowNanos);
+    }
+
     private void admit(RecordFacts facts, boolean delayed, int deliveries, long nowNanos) {
         var record = new QueuedRecord(facts, delayed, deliveries);
         earliestExpiryMs = Math.min(earliestExpiryMs, facts.expiresMs());
@@ -230,7 +248,7 @@ final class QueueRecords implements RecordLedger {
                 held = window.firstHeld()) {
             window.makeReady(held);
         }
-        if (delays != null) {
+        if (delays != null && !restoresOrder()) {
             takeDue(delays, now);
         }
         if (earliestExpiryMs <= now.ms() && (nextSweepNanos - now.nanos() <= 0 || isFirstReadyExpired(now))) {
@@ -313,7 +331,7 @@ final class QueueRecords implements RecordLedger {
 
     /// How long until [#tick] has something to do; [Long#MAX_VALUE] for never.
     long nanosUntilTick(Now now) {
-        if (isFirstReadyExpired(now) || (delays != null && delays.hasReopened())) {
+        if (isFirstReadyExpired(now) || (delays != null && delays.hasReopened() && !restoresOrder())) {
             return 0;
         }
         QueuedRecord held = window.firstHeld();
@@ -321,7 +339,7 @@ final class QueueRecords implements RecordLedger {
         if (!ending.isEmpty()) {
             wait = Math.min(wait, nextEndNanos - now.nanos());
         }
-        if (delays != null && delays.size() > 0 && !delays.isRescanning()) {
+        if (delays != null && delays.size() > 0 && !delays.isRescanning() && !restoresOrder()) {
             wait = Math.min(wait, nanosUntil(dueBudget() > 0 ? delays.firstDueMs() : Long.MAX_VALUE, now));
         }
         if (earliestExpiryMs != RecordFacts.NEVER) {
@@ -437,6 +455,10 @@ final class QueueRecords implements RecordLedger {
         var change = new Change();
         for (Acknowledgement it : all) {
             for (QueuedRecord record : between(it.first(), it.last())) {
+                if (record.offset() < logStart) {
+                    // Only a change that is being written keeps a deleted record here.
+                    continue;
+                }
                 switch (it.typeAt(record.offset())) {
                     case Acknowledgement.RENEW -> window.lock(record, renewed);
                     case Acknowledgement.REJECT -> change.giveUp(record, Cause.REJECTED, terms.letters());

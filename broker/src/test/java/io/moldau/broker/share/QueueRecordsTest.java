@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,9 @@ class QueueRecordsTest {
     private static final UnlockTerms UNLOCK = new UnlockTerms(5, false);
     private static final QueueSettings DELAYS =
             new QueueSettings(true, QueueSettings.Backoff.NONE, 0, false, false, HeaderFilter.ALL);
+
+    private static final QueueSettings ORDERED_DELAYS =
+            new QueueSettings(true, QueueSettings.Backoff.NONE, 0, false, true, HeaderFilter.ALL);
 
     private final List<RecordFacts> log = new ArrayList<>();
     private final TreeMap<Long, RecordRun> storedRuns = new TreeMap<>();
@@ -174,6 +178,69 @@ class QueueRecordsTest {
             acknowledge(queue, List.of(0L), Acknowledgement.RELEASE);
         }
         assertThat(fetch(queue)).containsExactly(2L);
+        assertThat(QueueState.decode(stored.queue()).dead()).isEqualTo(1);
+    }
+
+    @Test
+    void afterALoadNoRecordPassesADueOneWithItsKey() throws IOException {
+        append(1, 0, RecordFacts.NEVER);
+        append(2, 0, RecordFacts.NEVER);
+        QueueRecords queue = load(ORDERED_DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L, 1L);
+        append(1, -1, RecordFacts.NEVER);
+        append(2, -1, RecordFacts.NEVER);
+        assertThat(fetch(queue)).isEmpty();
+        acknowledge(queue, List.of(0L), Acknowledgement.RELEASE);
+
+        assertThat(drain(load(ORDERED_DELAYS))).containsExactly(0L, 1L, 2L, 3L);
+    }
+
+    @Test
+    void afterALoadNoDelayedRecordPassesAnEarlierOneWithItsKey() throws IOException {
+        for (int i = 0; i < 2_500; i++) {
+            append(0, -1, RecordFacts.NEVER);
+        }
+        append(1, -1, RecordFacts.NEVER);
+        append(1, 1_000, RecordFacts.NEVER);
+        append(0, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(new QueueSettings(
+                true, new QueueSettings.Backoff(10_000, 10_000, 1, 0), 0, false, true, HeaderFilter.ALL));
+        for (int step = 0; step < 6; step++) {
+            acknowledge(queue, fetch(queue), Acknowledgement.RELEASE);
+        }
+
+        nowMs = 1_000;
+        assertThat(drain(load(ORDERED_DELAYS))).hasSize(log.size()).containsSubsequence(2_500L, 2_501L);
+    }
+
+    private List<Long> drain(QueueRecords queue) {
+        var delivered = new ArrayList<Long>();
+        for (int step = 0; step < 20; step++) {
+            List<Long> offsets = fetch(queue);
+            acknowledge(queue, offsets, Acknowledgement.ACCEPT);
+            delivered.addAll(offsets);
+        }
+        return delivered;
+    }
+
+    @Test
+    void aLateAcknowledgementOfADeletedRecordDoesNotFinishItTwice() throws IOException {
+        append(1, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(ORDERED_DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L);
+        Verdict.Accepted exhausted = Objects.requireNonNull(
+                queue.release("m", new UnlockTerms(1, false), now().nanos()).dead());
+        queue.advanceTo(1, now().nanos());
+
+        var late = (Verdict.Accepted) queue.acknowledge(
+                "m",
+                List.of(new Acknowledgement(0, 0, List.of(Acknowledgement.REJECT))),
+                new AcknowledgeTerms(true, 1, 1L << 50, true),
+                now().nanos());
+        store(queue, exhausted);
+
+        assertThat(late.spans()).isEmpty();
+        assertThat(late.dead()).isEmpty();
         assertThat(QueueState.decode(stored.queue()).dead()).isEqualTo(1);
     }
 
