@@ -76,6 +76,9 @@ final class QueueRecords implements RecordLedger {
     /// The next offset to read.
     private long position;
 
+    /// With key order, the next record waits until those that were due by this time have entered; negative for none.
+    private long turnMs = -1;
+
     private long logStart;
     private long sequence;
     private long unsavedFrom;
@@ -134,8 +137,8 @@ final class QueueRecords implements RecordLedger {
     int scanBudget() {
         int room = room(MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD));
         boolean worthIt = window.readyCount() == 0 || (window.readyCount() < READ_AHEAD && room >= MIN_UNFINISHED);
-        if (settings.keyOrder() && delays != null && delays.isReopening()) {
-            // A record would pass a due one with its key that has not been found yet.
+        if (settings.keyOrder() && delays != null && (delays.isReopening() || delays.firstDueMs() <= turnMs)) {
+            // A record could pass a due one with its key that is not in the window yet.
             return 0;
         }
         return worthIt || (restoresOrder() && room > 0) ? Math.clamp(room, 0, MAX_SCAN) : 0;
@@ -157,22 +160,47 @@ final class QueueRecords implements RecordLedger {
             return;
         }
         int before = window.size();
+        long end = scan.end();
         for (RecordFacts record : scan.records()) {
+            // Due records that go first may have filled the window.
+            if (!hasItsTurn(record, now) || window.size() >= MAX_UNFINISHED) {
+                end = record.offset();
+                break;
+            }
             if (delays != null && delays.governs(record)) {
                 if (record.offset() >= delays.storedEnd() && !delays.add(record)) {
                     admitInTurn(record, true, 0, now.nanos());
                 }
                 continue;
             }
+
             RecordRun stored = restoredAt(record.offset());
             if (stored == null || !stored.state().isFinal()) {
                 admitInTurn(record, false, stored == null ? 0 : stored.deliveryCount(), now.nanos());
             }
         }
-        hasProgress |= window.size() - before != scan.end() - position;
-        position = scan.end();
+        hasProgress |= window.size() - before != end - position;
+        position = end;
         skipFinished();
         count();
+    }
+
+    /// Lets the delayed records go first that were due when a record with a key was written.
+    ///
+    /// @return false if the window cannot take them all now
+    private boolean hasItsTurn(RecordFacts record, Now now) {
+        if (delays == null || record.key() == 0 || record.isDelayed() || record.offset() < delays.storedEnd()) {
+            return true;
+        }
+        long writtenMs = Math.min(record.timestampMs(), now.ms());
+        while (delays.firstDueMs() <= writtenMs) {
+            if (dueBudget() <= 0) {
+                turnMs = writtenMs;
+                return false;
+            }
+            admitInTurn(delays.removeFirst(), true, 0, now.nanos());
+        }
+        return true;
     }
 
     private @Nullable RecordRun restoredAt(long offset) {
@@ -268,6 +296,8 @@ final class QueueRecords implements RecordLedger {
         for (int room = dueBudget(); room > 0 && waiting.firstDueMs() <= now.ms(); room--) {
             admit(waiting.removeFirst(), true, 0, now.nanos());
         }
+        // The clock may have gone back.
+        turnMs = Math.min(turnMs, now.ms());
         waiting.refillIfEmpty(position);
         dropUnusedDelays();
     }

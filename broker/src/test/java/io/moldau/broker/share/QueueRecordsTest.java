@@ -213,6 +213,21 @@ class QueueRecordsTest {
         assertThat(drain(load(ORDERED_DELAYS))).hasSize(log.size()).containsSubsequence(2_500L, 2_501L);
     }
 
+    @Test
+    void inABacklogNoRecordPassesOneWithItsKeyThatWasDueBeforeIt() throws IOException {
+        for (int i = 1; i <= 1_500; i++) {
+            append(i, 0, RecordFacts.NEVER);
+        }
+        append(1_500, -1, RecordFacts.NEVER);
+        append(1, 1_000, RecordFacts.NEVER);
+        append(1, -1, RecordFacts.NEVER);
+
+        assertThat(drain(load(ORDERED_DELAYS)))
+                .hasSize(log.size() - 1)
+                .containsSubsequence(1_499L, 1_500L)
+                .containsSubsequence(0L, 1_502L);
+    }
+
     private List<Long> drain(QueueRecords queue) {
         var delivered = new ArrayList<Long>();
         for (int step = 0; step < 20; step++) {
