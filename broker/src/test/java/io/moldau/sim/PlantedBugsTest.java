@@ -18,10 +18,10 @@ class PlantedBugsTest {
     /// Seeds that found a bug lately are tried first, then the others of their family.
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 6),
-            Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 10),
+            Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 49),
             Map.entry(PlantedBug.NO_FSYNC, 17L),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
-            Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 15),
+            Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 84),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
             Map.entry(PlantedBug.SKIP_BROKER_EPOCH, Ambush.LATE_EXPANSION),
@@ -30,8 +30,8 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.COORDINATOR_SERVES_UNLOADED, 2L),
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
-            Map.entry(PlantedBug.LATE_END_TXN, 42L),
-            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 21L),
+            Map.entry(PlantedBug.LATE_END_TXN, 34L),
+            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 33L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.SHARE_STATE_NOT_WRITTEN, 1L),
