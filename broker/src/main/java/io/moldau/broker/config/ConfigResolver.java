@@ -196,7 +196,7 @@ public final class ConfigResolver implements TopicConfigDescriber {
                 .timestampBeforeMaxMs(reader.get(TopicConfigKeys.MESSAGE_TIMESTAMP_BEFORE_MAX_MS))
                 .timestampAfterMaxMs(reader.get(TopicConfigKeys.MESSAGE_TIMESTAMP_AFTER_MAX_MS))
                 .storageBudgetBytes(reader.get(TopicConfigKeys.STORAGE_BUDGET_BYTES))
-                .queueHeaders(reader.get(QueueKeys.HEADERS))
+                .queueHeaders(reader.get(QueueConfigKeys.HEADERS))
                 .fullValidation(node.get(MoldauKeys.PRODUCE_VALIDATION).equals("full"))
                 .build();
     }

@@ -298,7 +298,7 @@ public final class TopicConfigKeys {
             KnownKey.used(SEGMENT_JITTER_MS).clusterWide(),
             KnownKey.used(SEGMENT_MS).clusterWide(),
             KnownKey.used(DELETE_PROTECTION).clusterWide(),
-            KnownKey.used(QueueKeys.HEADERS).clusterWide(),
+            KnownKey.used(QueueConfigKeys.HEADERS).clusterWide(),
             KnownKey.used(STORAGE_BUDGET_BYTES).clusterWide(),
             KnownKey.used(UNCLEAN_LEADER_ELECTION_ENABLE).clusterWide());
 

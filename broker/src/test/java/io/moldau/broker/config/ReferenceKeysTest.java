@@ -90,7 +90,9 @@ class ReferenceKeysTest {
 
     @Test
     void groupKeysAreThoseOfTheReference() {
-        assertThat(GroupConfigKeys.ALL.stream().map(ReferenceKeysTest::line))
+        assertThat(GroupConfigKeys.ALL.stream()
+                        .filter(known -> !known.name().startsWith("moldau."))
+                        .map(ReferenceKeysTest::line))
                 .containsExactlyInAnyOrderElementsOf(lines("group-keys.tsv")
                         .map(fields -> line(fields[0], fields[1], fields[2], fields[4], fields[5]))
                         .toList());

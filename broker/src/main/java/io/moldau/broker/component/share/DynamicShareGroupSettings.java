@@ -4,7 +4,7 @@ import io.moldau.broker.config.ConfigResolver;
 import io.moldau.broker.config.GroupConfigKeys;
 import io.moldau.broker.config.HeaderFilter;
 import io.moldau.broker.config.MoldauKeys;
-import io.moldau.broker.config.QueueKeys;
+import io.moldau.broker.config.QueueConfigKeys;
 import io.moldau.broker.share.QueueSettings;
 import io.moldau.broker.share.ShareGroupSettings;
 import io.moldau.common.config.ConfigKey;
@@ -61,16 +61,16 @@ record DynamicShareGroupSettings(ConfigResolver resolver, Supplier<MetadataImage
     @Override
     public QueueSettings queue(String groupId, String topic) {
         return new QueueSettings(
-                resolver.ofTopic(QueueKeys.HEADERS, topic, image.get().configs()),
+                resolver.ofTopic(QueueConfigKeys.HEADERS, topic, image.get().configs()),
                 new QueueSettings.Backoff(
-                        ofGroup(QueueKeys.BACKOFF_MS, groupId),
-                        ofGroup(QueueKeys.BACKOFF_MAX_MS, groupId),
-                        ofGroup(QueueKeys.BACKOFF_MULTIPLIER, groupId),
-                        ofGroup(QueueKeys.BACKOFF_JITTER, groupId)),
-                ofGroup(QueueKeys.TTL_MS, groupId),
-                ofGroup(QueueKeys.DEAD_LETTER_EXPIRED, groupId),
-                ofGroup(QueueKeys.ORDER, groupId).equals("key"),
-                HeaderFilter.parse(ofGroup(QueueKeys.FILTER, groupId)));
+                        ofGroup(QueueConfigKeys.BACKOFF_MS, groupId),
+                        ofGroup(QueueConfigKeys.BACKOFF_MAX_MS, groupId),
+                        ofGroup(QueueConfigKeys.BACKOFF_MULTIPLIER, groupId),
+                        ofGroup(QueueConfigKeys.BACKOFF_JITTER, groupId)),
+                ofGroup(QueueConfigKeys.TTL_MS, groupId),
+                ofGroup(QueueConfigKeys.DEAD_LETTER_EXPIRED, groupId),
+                ofGroup(QueueConfigKeys.ORDER, groupId).equals("key"),
+                HeaderFilter.parse(ofGroup(QueueConfigKeys.FILTER, groupId)));
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.moldau.common.config.ConfigKey;
 import io.moldau.common.config.ConfigType;
 
 /// The settings of topics and share groups that make a work queue. The controller refuses them below level 4.
-public final class QueueKeys {
+public final class QueueConfigKeys {
 
     /// Ten years, whose nanoseconds fit a long many times.
     private static final long MAX_MS = 315_360_000_000L;
@@ -57,5 +57,5 @@ public final class QueueKeys {
             .describedAs(
                     "Conditions on headers, such as `type=order; path=/shop/*`. The group skips other records for good.");
 
-    private QueueKeys() {}
+    private QueueConfigKeys() {}
 }
