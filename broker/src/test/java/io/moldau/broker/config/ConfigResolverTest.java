@@ -146,7 +146,7 @@ class ConfigResolverTest {
         var resolver = resolver(Map.of("group.consumer.session.timeout.ms", "50000"));
         var described = find(resolver.describeGroup("g", ConfigurationsImage.EMPTY), "consumer.session.timeout.ms");
         assertThat(described.value()).isEqualTo("50000");
-        assertThat(resolver.describeGroup("g", ConfigurationsImage.EMPTY)).hasSize(21);
+        assertThat(resolver.describeGroup("g", ConfigurationsImage.EMPTY)).hasSize(29);
         assertThat(resolver.describeClientMetrics("m", ConfigurationsImage.EMPTY))
                 .hasSize(3);
         assertThat(resolver.describeTopic("t", ConfigurationsImage.EMPTY)).hasSize(40);
