@@ -9,6 +9,8 @@ import io.moldau.ops.soak.LiveHeap;
 import io.moldau.testing.Await;
 import io.moldau.wire.record.QueueHeaders;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +29,7 @@ final class DelayRun {
     /// Time to write the records and to measure the heap before the first is due.
     private static final int LEAD_MS = 1_000 * Integer.getInteger("moldau.queue.lead.seconds", 30);
 
+    private static final int KILLS = Integer.getInteger("moldau.queue.kills", 1);
     private static final int WARM_UP = RECORDS / 20;
     private static final int SLICES = 12;
 
@@ -46,31 +49,39 @@ final class DelayRun {
     void run() throws Exception {
         queues.create(QUEUE, Queues.WITH_HEADERS, Map.of());
         long firstMs;
-        long killMs;
+        var killsMs = new ArrayList<Long>();
         try (var _ = new Workers(2, this::consume)) {
-            NodeHandle leader = cluster.node(cluster.view().leader(QUEUE, 0));
-            firstMs = fill(leader);
-            Await.pass(Duration.ofMillis(firstMs + SPREAD_MS / 2 - System.currentTimeMillis()));
-            print(
-                    "delay: killing leader %d; controller %d, group coordinator %d, share coordinator %d",
-                    leader.id(),
-                    cluster.view().activeController(),
-                    cluster.view().leader("__consumer_offsets", 0),
-                    cluster.view().leader("__share_group_state", 0));
-            killMs = System.currentTimeMillis();
-            leader.kill();
+            firstMs = fill(leader());
+            for (int kill = 1; kill <= KILLS; kill++) {
+                Await.pass(Duration.ofMillis(
+                        firstMs + (long) SPREAD_MS * kill / (KILLS + 1) - System.currentTimeMillis()));
+                NodeHandle leader = leader();
+                print(
+                        "delay: killing leader %d; share coordinator %d",
+                        leader.id(), cluster.view().leader("__share_group_state", 0));
+                killsMs.add(System.currentTimeMillis());
+                leader.kill();
+                if (kill < KILLS) {
+                    Await.pass(Duration.ofSeconds(5));
+                    leader.start();
+                }
+            }
             Await.until(
                     "all records",
                     Duration.ofMillis(SPREAD_MS / 2 + 60_000),
                     () -> arrived.get() == RECORDS,
                     () -> arrived + " have arrived.\n" + cluster.words());
         }
-        report(firstMs, killMs);
+        report(firstMs, killsMs);
         assertThat(IntStream.range(0, RECORDS)
                         .filter(i -> arrivedMs.get(i) < dueMs[i])
                         .count())
                 .as("early records")
                 .isZero();
+    }
+
+    private NodeHandle leader() throws Exception {
+        return cluster.node(cluster.view().leader(QUEUE, 0));
     }
 
     /// @return the time from which records are due
@@ -119,17 +130,17 @@ final class DelayRun {
         }
     }
 
-    private void report(long firstMs, long killMs) {
-        // The killed leader cannot have delivered what was due after its end.
-        long resumedMs = IntStream.range(0, RECORDS)
-                .filter(i -> dueMs[i] > killMs + 100)
-                .mapToLong(arrivedMs::get)
-                .min()
-                .orElseThrow();
-        print("delay: deliveries resumed %d ms after the kill; %d came again", resumedMs - killMs, repeated.get());
-        print("delay: lateness of all: %s", lateness(_ -> true));
-        print("delay: due before the kill: %s", lateness(due -> due < killMs));
-        print("delay: not due during the failover: %s", lateness(due -> due < killMs || due > resumedMs));
+    private void report(long firstMs, List<Long> killsMs) {
+        for (long killMs : killsMs) {
+            // The killed leader cannot have delivered what was due after its end.
+            long resumedMs = IntStream.range(0, RECORDS)
+                    .filter(i -> dueMs[i] > killMs + 100)
+                    .mapToLong(arrivedMs::get)
+                    .min()
+                    .orElseThrow();
+            print("delay: deliveries resumed %d ms after a kill", resumedMs - killMs);
+        }
+        print("delay: %d came again; lateness of all: %s", repeated.get(), lateness(_ -> true));
         for (int slice = 0; slice < SLICES; slice++) {
             long from = firstMs + (long) slice * SPREAD_MS / SLICES;
             long to = firstMs + (slice + 1L) * SPREAD_MS / SLICES;
