@@ -33,7 +33,7 @@ class ManualIT {
                 kcat -b localhost:9092 -L -t greetings
                 """);
 
-        assertThat(output).contains("hello\n").containsPattern("isrs: \\d,\\d,\\d");
+        assertThat(output).contains("hello\n", "send the reminder\n").containsPattern("isrs: \\d,\\d,\\d");
     }
 
     @Test
