@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The records of a work queue that wait for their due time. Pure; owned by [QueueRecords].
+/// The records of a work queue that wait for their due time. Pure; owned by [QueueIntake].
 ///
 /// They leave in the order of due time and offset, so a cursor says which have left, and the rest can be read from the
 /// log again. That happens after a load, and for those that did not fit into memory. None leaves meanwhile, or the

@@ -1,5 +1,6 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.share.QueuedRecord.Stage;
 import io.moldau.common.TopicPartition;
 
 /// The records of one partition by their state in a share group.
@@ -21,4 +22,48 @@ public record QueueFigures(
         long dead,
         long expired,
         long oldestAgeMs,
-        boolean complete) {}
+        boolean complete) {
+
+    /// Of a work queue.
+    static QueueFigures of(
+            String groupId,
+            TopicPartition partition,
+            QueueWindow window,
+            QueueIntake intake,
+            QueueChanges changes,
+            long readableEnd,
+            long nowMs) {
+        DelayedRecords delays = intake.delays();
+        long due = delays == null ? 0 : delays.countDue(nowMs);
+        long delayed = delays == null ? 0 : delays.size() - due;
+        long ready = due + intake.unread(readableEnd);
+        long retrying = 0;
+        long blocked = 0;
+        long oldestMs = Math.min(nowMs, delays == null ? nowMs : delays.firstDueMs());
+        for (QueuedRecord record : window.byOffset().values()) {
+            long sinceMs = Math.max(record.facts.timestampMs(), record.facts.dueMs());
+            oldestMs = sinceMs < 0 ? oldestMs : Math.min(oldestMs, sinceMs);
+            if (record.stage == Stage.BLOCKED) {
+                blocked++;
+            } else if (record.facts.dueMs() > nowMs && record.stage != Stage.LOCKED) {
+                delayed++;
+            } else if (record.stage == Stage.HELD && record.deliveries > 0) {
+                retrying++;
+            } else if (record.stage == Stage.HELD || record.stage == Stage.READY) {
+                ready++;
+            }
+        }
+        return new QueueFigures(
+                groupId,
+                partition,
+                ready,
+                delayed,
+                window.locked().size(),
+                retrying,
+                blocked,
+                changes.dead(),
+                changes.expired(),
+                nowMs - oldestMs,
+                intake.rescan() == null);
+    }
+}

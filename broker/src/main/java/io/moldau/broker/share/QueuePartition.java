@@ -68,6 +68,7 @@ public final class QueuePartition {
     private final SharePartition.Services shared;
     private final QueueSettings settings;
     private final QueueRecords records;
+    private final QueueIntake intake;
     private final QueueReader reader;
     private final String groupId;
 
@@ -85,6 +86,7 @@ public final class QueuePartition {
         this.shared = shared;
         this.settings = settings;
         this.records = records;
+        this.intake = records.intake();
         this.reader = new QueueReader(owner.partition(), shared.queues().buffers(), shared.counters());
         this.groupId = owner.key().groupId();
         this.nextReadNanos = shared.time().nanoseconds();
@@ -154,9 +156,9 @@ public final class QueuePartition {
         }
         Now now = now();
         long wait = records.nanosUntilTick(now);
-        if (records.rescan() != null || (records.position() < readableEnd() && records.scanBudget() > 0)) {
+        if (intake.rescan() != null || (intake.position() < readableEnd() && intake.scanBudget() > 0)) {
             wait = Math.min(wait, nextReadNanos - now.nanos());
-        } else if (records.position() < owner.partition().highWatermark()) {
+        } else if (intake.position() < owner.partition().highWatermark()) {
             wait = Math.min(wait, FULL_WINDOW_NANOS);
         }
         if (records.hasProgress()) {
@@ -227,8 +229,8 @@ public final class QueuePartition {
         boolean again;
         FactsReader facts;
         synchronized (owner) {
-            Span rescan = records.rescan();
-            most = records.position() < end ? records.scanBudget() : 0;
+            Span rescan = intake.rescan();
+            most = intake.position() < end ? intake.scanBudget() : 0;
             again = rescan != null && (rescanIsNext || most == 0);
             if (owner.isStopping()
                     || (most == 0 && !again)
@@ -236,9 +238,9 @@ public final class QueuePartition {
                 return;
             }
             rescanIsNext = !again;
-            from = again ? Objects.requireNonNull(rescan).first() : records.position();
+            from = again ? Objects.requireNonNull(rescan).first() : intake.position();
             end = again ? Objects.requireNonNull(rescan).last() + 1 : end;
-            facts = new FactsReader(groupId, settings, records.readsHeaders());
+            facts = new FactsReader(groupId, settings, intake.readsHeaders());
         }
         RecordFacts.Scan scan = null;
         long pauseNanos = FAILED_READ_NANOS;
@@ -278,7 +280,7 @@ public final class QueuePartition {
                 return;
             }
             if (scan != null && again) {
-                records.rescanned(scan);
+                intake.rescanned(scan);
             } else if (scan != null) {
                 records.scanned(scan, now);
             }
@@ -325,7 +327,7 @@ public final class QueuePartition {
 
     /// Whether it has read as far as it is going to for now.
     boolean hasCaughtUp() {
-        return records.rescan() == null && (records.position() >= readableEnd() || records.scanBudget() == 0);
+        return intake.rescan() == null && (intake.position() >= readableEnd() || intake.scanBudget() == 0);
     }
 
     void close() {

@@ -105,6 +105,11 @@ final class QueueWindow {
         return all;
     }
 
+    /// With both ends. Not to be changed.
+    Collection<QueuedRecord> between(long first, long last) {
+        return all.subMap(first, true, last, true).values();
+    }
+
     /// Not to be changed.
     Collection<QueuedRecord> delayed() {
         return delayed;

@@ -385,8 +385,8 @@ public final class SharePartition implements PartitionWatcher {
                 records = plain;
             } else {
                 long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));
-                var queued =
-                        new QueueRecords(wanted, services.queues(), start, found.runs(), found.queue(), logEnd, now);
+                var loaded = new QueueRecords.Loaded(start, found.runs(), found.queue(), logEnd);
+                var queued = new QueueRecords(wanted, services.queues(), loaded, now);
                 records = queued;
                 queue = new QueuePartition(this, services, wanted, queued);
             }

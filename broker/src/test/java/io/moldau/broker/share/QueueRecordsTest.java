@@ -53,14 +53,9 @@ class QueueRecordsTest {
 
     private QueueRecords load(QueueSettings settings) throws IOException {
         var services = new QueuePartition.Services(windows, waiting, new HeapMemory(), new Random(1), counters);
-        return new QueueRecords(
-                settings,
-                services,
-                stored.startOffset(),
-                List.copyOf(storedRuns.values()),
-                QueueState.decode(stored.queue()),
-                log.size(),
-                now().nanos());
+        var loaded = new QueueRecords.Loaded(
+                stored.startOffset(), List.copyOf(storedRuns.values()), QueueState.decode(stored.queue()), log.size());
+        return new QueueRecords(settings, services, loaded, now().nanos());
     }
 
     private void store(QueueRecords queue, Verdict.Accepted change) {
@@ -87,11 +82,12 @@ class QueueRecordsTest {
 
     /// One background step, and one fetch.
     private List<Long> fetch(QueueRecords queue) {
-        long end = Math.min(log.size(), queue.position() + queue.scanBudget());
-        queue.scanned(scan(queue.position(), end, false), now());
-        Span rescan = queue.rescan();
+        long end =
+                Math.min(log.size(), queue.intake().position() + queue.intake().scanBudget());
+        queue.scanned(scan(queue.intake().position(), end, false), now());
+        Span rescan = queue.intake().rescan();
         if (rescan != null) {
-            queue.rescanned(scan(rescan.first(), Math.min(rescan.last() + 1, rescan.first() + 1_500), true));
+            queue.intake().rescanned(scan(rescan.first(), Math.min(rescan.last() + 1, rescan.first() + 1_500), true));
         }
         Verdict.Accepted ended = queue.tick(UNLOCK, now());
         if (ended != null) {
@@ -283,7 +279,7 @@ class QueueRecordsTest {
         assertThat(fetch(queue)).containsExactly(0L);
         acknowledge(queue, List.of(0L), Acknowledgement.ACCEPT);
         assertThat(fetch(queue)).isEmpty();
-        assertThat(queue.readsHeaders()).isFalse();
+        assertThat(queue.intake().readsHeaders()).isFalse();
     }
 
     @Test
