@@ -200,6 +200,14 @@ final class DelayedRecords {
         return isRescanning() ? Long.MAX_VALUE : index.firstDueMs();
     }
 
+    /// No record here is due earlier, be it in memory or not. [Long#MAX_VALUE] if there is none.
+    long earliestDueMs() {
+        if (isRescanning()) {
+            return Math.max(0, cursor.dueMs());
+        }
+        return index.size() > 0 ? index.firstDueMs() : horizon.dueMs();
+    }
+
     RecordFacts removeFirst() {
         RecordFacts first = index.removeFirst();
         cursor = new Place(first.dueMs(), first.offset());

@@ -85,7 +85,7 @@ final class QueueIntake {
     int scanBudget() {
         int room = room(MAX_UNFINISHED - (delays == null ? 0 : READ_AHEAD));
         boolean worthIt = window.readyCount() == 0 || (window.readyCount() < READ_AHEAD && room >= MIN_UNFINISHED);
-        if (settings.keyOrder() && delays != null && (delays.isReopening() || delays.firstDueMs() <= turnMs)) {
+        if (settings.keyOrder() && delays != null && (delays.isReopening() || delays.earliestDueMs() <= turnMs)) {
             // A record could pass a due one with its key that is not in the window yet.
             return 0;
         }
@@ -135,14 +135,14 @@ final class QueueIntake {
 
     /// Lets the delayed records go first that were due when a record with a key was written.
     ///
-    /// @return false if the window cannot take them all now
+    /// @return false if the window cannot take them all now, or some may still have to be read again
     private boolean hasItsTurn(RecordFacts record, Now now) {
         if (delays == null || record.key() == 0 || record.isDelayed() || record.offset() < delays.storedEnd()) {
             return true;
         }
         long writtenMs = Math.min(record.timestampMs(), now.ms());
-        while (delays.firstDueMs() <= writtenMs) {
-            if (dueBudget() <= 0) {
+        while (delays.earliestDueMs() <= writtenMs) {
+            if (delays.firstDueMs() > writtenMs || dueBudget() <= 0) {
                 turnMs = writtenMs;
                 return false;
             }

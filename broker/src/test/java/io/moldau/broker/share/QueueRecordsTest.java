@@ -224,6 +224,33 @@ class QueueRecordsTest {
                 .containsSubsequence(0L, 1_502L);
     }
 
+    @Test
+    void duringARescanNoRecordPassesADueOneWithItsKey() throws IOException {
+        for (int i = 0; i < 5_000; i++) {
+            append(2, 1_000_000, RecordFacts.NEVER);
+        }
+        append(1, 1_000, RecordFacts.NEVER);
+        append(0, -1, RecordFacts.NEVER);
+        assertThat(drain(load(ORDERED_DELAYS))).containsExactly(5_001L);
+
+        nowMs = 2_000;
+        log.add(new RecordFacts(log.size(), 10, 1, nowMs, -1, RecordFacts.NEVER));
+        assertThat(drain(load(ORDERED_DELAYS))).containsExactly(5_000L, 5_002L);
+    }
+
+    @Test
+    void noRecordPassesADueOneWithItsKeyThatDidNotFitIntoMemory() throws IOException {
+        waiting = new MemoryShare(MemoryUse.DELAYED_RECORDS, DueIndex.CHUNK_BYTES);
+        for (int i = 1; i <= 600; i++) {
+            append(i, i, RecordFacts.NEVER);
+        }
+        nowMs = 1_000;
+        log.add(new RecordFacts(log.size(), 10, 600, nowMs, -1, RecordFacts.NEVER));
+
+        assertThat(drain(load(ORDERED_DELAYS))).hasSize(log.size()).containsSubsequence(599L, 600L);
+        assertThat(waiting.evictions()).isPositive();
+    }
+
     private List<Long> drain(QueueRecords queue) {
         var delivered = new ArrayList<Long>();
         for (int step = 0; step < 20; step++) {
