@@ -53,6 +53,15 @@ public final class ClientTools {
                 "Node 22 with kafkajs, @platformatic/kafka and playwright-core", List.of(node, "--version"), Map.of());
     }
 
+    /// The directory with the header and the static library of a librdkafka that has a share consumer.
+    public static Path librdkafka() {
+        var folder = cache().resolve("clients-librdkafka");
+        if (!Files.exists(folder.resolve("installed"))) {
+            missing("librdkafka with a share consumer is not built; `.ci/run long` builds it.");
+        }
+        return folder.resolve("src");
+    }
+
     static Path nodeModules() {
         return cache().resolve("clients-js/node_modules");
     }
@@ -75,13 +84,16 @@ public final class ClientTools {
 
     private static String required(String what, List<String> probe, Map<String, String> environment) {
         if (!runs(probe, environment)) {
-            var message = what + " is not installed; `.ci/run clients` installs it.";
-            if ("true".equals(System.getenv("CI"))) {
-                throw new AssertionError(message);
-            }
-            throw new TestAbortedException(message);
+            missing(what + " is not installed; `.ci/run clients` installs it.");
         }
         return probe.getFirst();
+    }
+
+    private static void missing(String message) {
+        if ("true".equals(System.getenv("CI"))) {
+            throw new AssertionError(message);
+        }
+        throw new TestAbortedException(message);
     }
 
     private static boolean runs(List<String> command, Map<String, String> environment) {
