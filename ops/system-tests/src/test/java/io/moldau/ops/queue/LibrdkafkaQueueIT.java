@@ -177,9 +177,9 @@ class LibrdkafkaQueueIT {
         List<Delivery> got;
         List<Delivery> dead;
         try (var workers = workers("expiry");
-                var undertakers = workers("dlq.expiry")) {
+                var deadLetterWorkers = workers("dlq.expiry")) {
             workers.add(Acknowledging.COMMIT, Duration.ofMillis(10), "max.poll.records=5");
-            undertakers.add(Acknowledging.POLL, Duration.ZERO);
+            deadLetterWorkers.add(Acknowledging.POLL, Duration.ZERO);
             send("none", List.of(job("expiry", null, "0", EXPIRES_AT, Long.toString(nowMs() + HOUR_MS))));
             workers.await(1, _ -> true);
 
@@ -193,9 +193,10 @@ class LibrdkafkaQueueIT {
             }
             send("none", jobs);
             Await.until(
-                    "the end of each record", () -> workers.count(_ -> true) + undertakers.count(_ -> true) >= records);
+                    "the end of each record",
+                    () -> workers.count(_ -> true) + deadLetterWorkers.count(_ -> true) >= records);
             got = finish(workers, 0);
-            dead = finish(undertakers, 0);
+            dead = finish(deadLetterWorkers, 0);
         }
 
         assertThat(Stream.concat(got.stream(), dead.stream())

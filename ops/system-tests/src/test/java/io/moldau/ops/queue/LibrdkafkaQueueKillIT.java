@@ -102,9 +102,9 @@ class LibrdkafkaQueueKillIT {
                     "librdkafka: lateness of all: %s",
                     new Samples(first.stream().mapToDouble(it -> (double) latenessMs(it))));
             print(
-                    "librdkafka: lateness from 2 s after the failover: %s",
+                    "librdkafka: lateness from 5 s after the failover: %s",
                     new Samples(first.stream()
-                            .filter(it -> it.number(DELIVER_AT) > resumedMs + 2_000)
+                            .filter(it -> it.number(DELIVER_AT) > resumedMs + 5_000)
                             .mapToDouble(it -> (double) latenessMs(it))));
         }
     }
