@@ -27,6 +27,7 @@ final class Checks {
     private final GroupChecker groups;
     private final TransactionChecker transactions;
     private final ShareChecker shares;
+    private final @Nullable QueueChecker queue;
     private final Map<Partition, Watched> watched = new IdentityHashMap<>();
 
     /// How many moves between log directories each running broker had completed at the last look.
@@ -41,6 +42,7 @@ final class Checks {
         this.groups = new GroupChecker(cluster);
         this.transactions = new TransactionChecker(cluster);
         this.shares = new ShareChecker(cluster);
+        this.queue = WorkQueues.isIn(cluster.seed()) ? new QueueChecker(cluster) : null;
     }
 
     LogChecker logs() {
@@ -61,6 +63,12 @@ final class Checks {
 
     ShareChecker shares() {
         return shares;
+    }
+
+    /// Null unless the share group is a work queue.
+    @Nullable
+    QueueChecker queue() {
+        return queue;
     }
 
     GroupChecker groups() {
@@ -106,6 +114,9 @@ final class Checks {
                 }
             }
             leaders.look(node, it.id(), partition, it.leader());
+            if (queue != null) {
+                queue.look(broker, it.id());
+            }
         }
     }
 

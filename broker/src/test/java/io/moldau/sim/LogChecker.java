@@ -176,7 +176,12 @@ final class LogChecker {
             int from = mirror.size();
             switch (partition.log().read(from, 1 << 20, end, true)) {
                 case ReadOutcome.Slice(LogSlice slice) -> {
-                    long next = Records.each(bytes(slice), found -> {
+                    ByteBuffer batches = bytes(slice);
+                    QueueChecker queue = cluster.checks().queue();
+                    if (queue != null) {
+                        queue.written(id, batches.duplicate());
+                    }
+                    long next = Records.each(batches, found -> {
                         if (found.offset() >= mirror.size()) {
                             compactedUpTo(node, id, mirror, found.offset());
                             add(node, id, mirror, found.leaderEpoch(), found.content());

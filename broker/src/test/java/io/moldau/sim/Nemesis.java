@@ -377,6 +377,10 @@ final class Nemesis {
         long byMs = random.nextLong(-mostMs, mostMs);
         cluster.log().note(node, "clock step", "", byMs);
         node.stepWallClock(byMs);
+        QueueChecker queue = cluster.checks().queue();
+        if (queue != null) {
+            queue.clocks().stepped();
+        }
     }
 
     private void electController() {

@@ -114,11 +114,8 @@ record Scenario(
         while (Tiering.isIn(seed) && drawn.segmentBytes() > 10_000) {
             drawn = draw(random);
         }
-        // The stored state of a work queue outgrows a small segment.
         while (WorkQueues.isIn(seed)
-                && (drawn.shareConsumers() == 0
-                        || drawn.segmentBytes() < 1 << 20
-                        || (WorkQueues.filters(seed) && drawn.transactors() > 0))) {
+                && (drawn.shareConsumers() == 0 || (WorkQueues.filters(seed) && drawn.transactors() > 0))) {
             drawn = draw(random);
         }
         return switch (Family.of(seed)) {
@@ -233,7 +230,7 @@ record Scenario(
         return compacts && isInternal(topic) && !topic.equals(ShareStateTopic.NAME);
     }
 
-    TopicSettings settings(String topic) {
+    TopicSettings settings(String topic, long seed) {
         var log = LogConfig.DEFAULTS.toBuilder()
                 .segmentBytes(segmentBytes)
                 .flushMessages(forcing == Forcing.APPENDS ? 1 : Long.MAX_VALUE)
@@ -242,6 +239,9 @@ record Scenario(
                 .indexIntervalBytes(512);
         if (isInternal(topic) || recordAgeMs() > 0) {
             log.retentionMs(-1);
+        }
+        if (WorkQueues.isIn(seed) && topic.equals(ShareStateTopic.NAME)) {
+            log.segmentBytes(Math.max(segmentBytes, WorkQueues.STATE_SEGMENT_BYTES));
         }
         if (isCompacted(topic)) {
             log.compact(true)

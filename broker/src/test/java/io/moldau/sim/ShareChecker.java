@@ -6,10 +6,6 @@ import io.moldau.common.TopicIdPartition;
 /// A share group is given committed records only, each until a member has settled it, and none again once its
 /// settlement was confirmed.
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.record.DecompressionLimits;
-import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordBatches;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -61,26 +57,9 @@ final class ShareChecker {
             cluster.fail(what + ", which is not committed", null);
         } else if (forbidden.get(offset)) {
             cluster.fail(what + " after its acknowledgement was confirmed", null);
-        } else if (deliveries < 1 || deliveries > DELIVERY_LIMIT) {
+        } else if (deliveries < 1
+                || deliveries > (WorkQueues.isIn(cluster.seed()) ? WorkQueues.DELIVERY_LIMIT : DELIVERY_LIMIT)) {
             cluster.fail(what + " as delivery " + deliveries, null);
-        }
-    }
-
-    /// Null unless the group is one.
-    private @Nullable WorkQueues queue() {
-        return WorkQueues.isIn(cluster.seed()) ? new WorkQueues(cluster) : null;
-    }
-
-    /// A work queue sends only the records that it delivers.
-    ///
-    /// @param earliestMs of the broker's clock between the request and its response
-    void responded(TopicIdPartition id, ByteBuffer batches, long earliestMs, long latestMs) {
-        WorkQueues queue = queue();
-        if (queue != null) {
-            for (RecordBatch batch : RecordBatches.toList(batches)) {
-                batch.records(DecompressionLimits.DEFAULT)
-                        .forEach(record -> queue.delivered(id, record, earliestMs, latestMs, of(id).settled));
-            }
         }
     }
 
@@ -95,15 +74,18 @@ final class ShareChecker {
     /// The first record that the group still has to settle, null if there is none.
     @Nullable
     String complaint(TopicIdPartition id) {
+        QueueChecker queue = cluster.checks().queue();
+        if (queue != null) {
+            return queue.complaint(id);
+        }
         History history = cluster.checks().commits().history(id);
         BitSet settled = of(id).settled;
-        WorkQueues queue = queue();
         for (int offset = settled.nextClearBit(0); offset < history.size(); offset = settled.nextClearBit(offset + 1)) {
             // Markers have a negative content.
-            if (history.content(offset) >= 0 && (queue == null || !queue.mayEndUnsettled(history.content(offset)))) {
+            if (history.content(offset) >= 0) {
                 return "the share group has not settled " + id.topicPartition() + " at " + offset;
             }
         }
-        return queue == null ? null : queue.complaint(id, settled, of(id).confirmed);
+        return null;
     }
 }

@@ -327,10 +327,9 @@ final class SimulatedAdmin extends SimulatedClient {
                         .setName("min.insync.replicas")
                         .setValue(Integer.toString(Scenario.MIN_IN_SYNC)));
         if (WorkQueues.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
-            topic.configs()
-                    .add(new CreatableTopicConfig()
-                            .setName("moldau.queue.headers")
-                            .setValue("true"));
+            WorkQueues.topicSettings(create.topic(), cluster().scenario())
+                    .forEach((name, value) -> topic.configs()
+                            .add(new CreatableTopicConfig().setName(name).setValue(value)));
         }
         if (Tiering.isIn(cluster().seed()) && !Scenario.isInternal(create.topic())) {
             Tiering.topicSettings()

@@ -455,8 +455,8 @@ final class SimulatedCluster {
                 admin.readFromTheBeginning(SimulatedShareConsumer.GROUP);
             }
             if (WorkQueues.isIn(seed)) {
-                new WorkQueues(this)
-                        .groupSettings()
+                admin.create(WorkQueues.LETTERS, 1);
+                WorkQueues.groupSettings(seed)
                         .forEach((key, value) -> admin.setOfGroup(SimulatedShareConsumer.GROUP, key, value));
             }
             admin.create(OffsetsTopic.NAME, Scenario.GROUP_PARTITIONS);

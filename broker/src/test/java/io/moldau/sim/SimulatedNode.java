@@ -225,7 +225,8 @@ final class SimulatedNode extends Machine {
     final class Process implements SimulatedNetwork.Server {
 
         private final NodeConfig config = SimulatedSettings.config(brokerId, host, scenario, cluster.seed());
-        private final SimulatedSettings settings = new SimulatedSettings(config, scenario, random.split());
+        private final SimulatedSettings settings =
+                new SimulatedSettings(config, scenario, cluster.seed(), random.split());
         private final FaultHandler faults = this::fault;
         private final @Nullable QuorumController controller;
         private final @Nullable MetadataFetchService fetches;

@@ -213,7 +213,7 @@ final class SimulatedProducer extends SimulatedClient {
                         timestamp,
                         ByteBuffer.wrap(WorkQueues.key(sequence)),
                         ByteBuffer.wrap(value),
-                        WorkQueues.headers(sequence));
+                        WorkQueues.headers(cluster().seed(), sequence));
             } else {
                 builder.append(timestamp, null, value);
             }

@@ -23,11 +23,13 @@ final class SimulatedSettings extends BrokerSettings {
     static final int FULL_BYTES = 8 << 10;
 
     private final Scenario scenario;
+    private final long seed;
     private final SplittableRandom random;
 
-    SimulatedSettings(NodeConfig config, Scenario scenario, SplittableRandom random) {
+    SimulatedSettings(NodeConfig config, Scenario scenario, long seed, SplittableRandom random) {
         super(config, MEMORY_BYTES);
         this.scenario = scenario;
+        this.seed = seed;
         this.random = random;
     }
 
@@ -86,7 +88,7 @@ final class SimulatedSettings extends BrokerSettings {
 
     @Override
     public TopicSettings topic(ConfigResolver resolver, String topic, ConfigurationsImage configs) {
-        return scenario.settings(topic);
+        return scenario.settings(topic, seed);
     }
 
     @Override

@@ -32,10 +32,11 @@ final class SimulatedShareConsumer extends SimulatedClient {
     }
 
     /// What a request said of one partition.
-    private record Sent(TopicIdPartition id, BitSet settled, BitSet forbidden) {}
+    private record Sent(TopicIdPartition id, BitSet settled, BitSet rejected, BitSet forbidden) {}
 
     private final List<TopicIdPartition> partitions;
     private final ShareChecker checker;
+    private final @Nullable QueueChecker queue;
     private final Map<Integer, Session> sessions = new HashMap<>();
     private List<TopicIdPartition> assigned = List.of();
     private int memberEpoch;
@@ -45,6 +46,7 @@ final class SimulatedShareConsumer extends SimulatedClient {
         super(cluster, "share-" + number, 600 + number);
         this.partitions = partitions;
         this.checker = cluster.checks().shares();
+        this.queue = cluster.checks().queue();
     }
 
     @Override
@@ -138,7 +140,7 @@ final class SimulatedShareConsumer extends SimulatedClient {
         List<Sent> sent = new ArrayList<>();
         for (TopicIdPartition id : partitions) {
             // A partition stays in the session, so any of them may have records in the response.
-            var it = new Sent(id, new BitSet(), checker.forbidden(broker, id));
+            var it = new Sent(id, new BitSet(), new BitSet(), checker.forbidden(broker, id));
             sent.add(it);
             List<AcquiredRecords> held = session.held.remove(id);
             if (held != null || (assigned.contains(id) && leader(id) == broker)) {
@@ -173,26 +175,32 @@ final class SimulatedShareConsumer extends SimulatedClient {
         var partition = new ShareFetchRequestData.FetchPartition()
                 .setPartitionIndex(sent.id().partition());
         for (AcquiredRecords records : held) {
-            // Only first deliveries come back on purpose, so that no record reaches the limit.
-            boolean mayReturn = records.deliveryCount() == 1
-                    && !(calm && WorkQueues.isIn(cluster().seed()));
+            // Only first deliveries come back on purpose, so that only poisoned records need to reach the limit.
+            boolean mayReturn = records.deliveryCount() == 1 && !(calm && queue != null);
             int dice = random().nextInt(mayReturn ? 0 : 2, 12);
             if (dice == 0) {
                 continue;
             }
             byte type =
                     dice == 1 ? Acknowledgement.RELEASE : dice == 2 ? Acknowledgement.REJECT : Acknowledgement.ACCEPT;
+            var types = new ArrayList<Byte>();
+            for (int offset = (int) records.firstOffset(); offset <= records.lastOffset(); offset++) {
+                byte own = queue != null && queue.isPoisoned(sent.id(), offset) ? Acknowledgement.RELEASE : type;
+                types.add(own);
+                sent.settled().set(offset, own != Acknowledgement.RELEASE);
+                sent.rejected().set(offset, own == Acknowledgement.REJECT);
+            }
             partition
                     .acknowledgementBatches()
                     .add(new ShareFetchRequestData.AcknowledgementBatch()
                             .setFirstOffset(records.firstOffset())
                             .setLastOffset(records.lastOffset())
-                            .setAcknowledgeTypes(List.of(type)));
-            if (type != Acknowledgement.RELEASE) {
-                sent.settled().set((int) records.firstOffset(), (int) records.lastOffset() + 1);
-            }
+                            .setAcknowledgeTypes(types.stream().allMatch(it -> it == type) ? List.of(type) : types));
         }
         checker.settled(sent.id(), sent.settled());
+        if (queue != null) {
+            queue.settled(sent.id(), sent.settled(), sent.rejected());
+        }
         var topic = request.topics().stream()
                 .filter(it -> it.topicId().equals(sent.id().topicId()))
                 .findFirst()
@@ -217,6 +225,9 @@ final class SimulatedShareConsumer extends SimulatedClient {
                         .orElseThrow();
                 if (data.acknowledgeErrorCode() == 0 && !it.settled().isEmpty()) {
                     checker.confirmed(it.id(), it.settled());
+                    if (queue != null) {
+                        queue.confirmed(it.id(), it.settled(), it.rejected());
+                    }
                     it.forbidden().or(it.settled());
                     cluster()
                             .log()
@@ -234,11 +245,13 @@ final class SimulatedShareConsumer extends SimulatedClient {
                     data.acquiredRecords()
                             .forEach(acquired ->
                                     delivered(it, acquired, (BufferRecords) Objects.requireNonNull(data.records())));
-                    checker.responded(
-                            it.id(),
-                            ((BufferRecords) Objects.requireNonNull(data.records())).buffer(),
-                            earliestMs,
-                            latestMs);
+                    if (queue != null) {
+                        queue.responded(
+                                it.id(),
+                                ((BufferRecords) Objects.requireNonNull(data.records())).buffer(),
+                                earliestMs,
+                                latestMs);
+                    }
                 }
             }
         }

@@ -89,7 +89,11 @@ class SimulationTest {
     @Test
     void workQueuesHold() throws Exception {
         assertThat(assertHold(WorkQueues.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 4)))
-                .contains("delayed record delivered");
+                .contains(
+                        "delayed record delivered",
+                        "dead letter REJECTED",
+                        "dead letter EXHAUSTED",
+                        "dead letter EXPIRED");
     }
 
     @Test

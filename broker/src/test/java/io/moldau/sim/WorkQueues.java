@@ -1,22 +1,15 @@
 package io.moldau.sim;
 
-import io.moldau.broker.share.QueueFigures;
-import io.moldau.common.TopicIdPartition;
-import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.Header;
 import io.moldau.wire.record.QueueHeaders;
-import io.moldau.wire.record.Record;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// Seeds in which the share group is a work queue, while brokers' clocks jump. The [ShareChecker] demands that nothing
-/// comes after its acceptance. This adds that nothing comes early, expired, filtered or out of its key's order, and
-/// that each record that no member has settled is counted once as expired.
+/// Seeds in which the share group is a work queue with a dead-letter topic, while brokers' clocks jump. The
+/// [QueueChecker] judges them.
 final class WorkQueues {
 
     static final long FIRST_SEED = 280_000;
@@ -24,15 +17,17 @@ final class WorkQueues {
     /// Larger steps back would delay records beyond the end of a run.
     static final long CLOCK_STEP_MS = 3_000;
 
+    static final String LETTERS = "dlq.queue";
+    static final int DELIVERY_LIMIT = 4;
+    static final int EXPIRY_MS = 1_500;
+
+    /// The stored state of a work queue outgrows the smallest segments.
+    static final int STATE_SEGMENT_BYTES = 32 << 10;
+
     private static final long SEEDS = 10_000;
     private static final int KEYS = 23;
-    private static final int EXPIRY_MS = 1_500;
 
-    private final SimulatedCluster cluster;
-
-    WorkQueues(SimulatedCluster cluster) {
-        this.cluster = cluster;
-    }
+    private WorkQueues() {}
 
     static boolean isIn(long seed) {
         return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
@@ -43,43 +38,79 @@ final class WorkQueues {
         return isIn(seed) && seed % 3 == 1;
     }
 
-    private boolean isOrdered() {
-        return cluster.seed() % 2 == 0;
+    static boolean isOrdered(long seed) {
+        return seed % 2 == 0;
     }
 
-    Map<String, String> groupSettings() {
-        return new TreeMap<>(Map.of(
-                "moldau.share.retry.backoff.ms",
-                "100",
-                "moldau.share.retry.backoff.max.ms",
-                "500",
-                "moldau.share.order",
-                isOrdered() ? "key" : "none",
-                "moldau.share.filter",
-                filters(cluster.seed()) ? "type=job*" : ""));
+    /// Whether expired records get dead letters.
+    static boolean writesExpired(long seed) {
+        return seed % 5 != 3;
     }
 
-    // The number of a record among those of its producer decides what it is.
-
-    private static boolean isDelayed(int sequence) {
-        return sequence % 3 == 1;
+    static Map<String, String> groupSettings(long seed) {
+        var settings = new TreeMap<String, String>();
+        settings.put("moldau.share.retry.backoff.ms", "100");
+        settings.put("moldau.share.retry.backoff.max.ms", "500");
+        settings.put("moldau.share.order", isOrdered(seed) ? "key" : "none");
+        settings.put("moldau.share.filter", filters(seed) ? "type=job*" : "");
+        settings.put("moldau.share.expired.deadletter.enable", Boolean.toString(writesExpired(seed)));
+        settings.put("share.delivery.count.limit", Integer.toString(DELIVERY_LIMIT));
+        settings.put("errors.deadletterqueue.topic.name", LETTERS);
+        settings.put("errors.deadletterqueue.copy.record.enable", Boolean.toString(seed % 7 != 2));
+        return settings;
     }
 
-    private static boolean expires(int sequence) {
+    static Map<String, String> topicSettings(String topic, Scenario scenario) {
+        var settings = new TreeMap<>(Map.of("moldau.queue.headers", "true"));
+        if (topic.equals(LETTERS)) {
+            settings.put("errors.deadletterqueue.group.enable", "true");
+            // A batch must fit a segment.
+            settings.put("max.message.bytes", Integer.toString(scenario.segmentBytes()));
+        }
+        return settings;
+    }
+
+    /// The number of a plain producer's record, which decides what the record is; -1 for any other.
+    static int sequence(long content) {
+        return content >>> 32 < 2 ? (int) content : -1;
+    }
+
+    /// Where few are delayed, a leader can change while some wait and none is due and unfinished.
+    static boolean isDelayed(long seed, int sequence) {
+        return sequence % (seed % 4 == 0 ? 41 : 3) == 1;
+    }
+
+    static int delayMs(int sequence) {
+        return sequence * 977 % 6_000;
+    }
+
+    static boolean expires(int sequence) {
         return sequence % 13 == 5;
+    }
+
+    static boolean isPoisoned(int sequence) {
+        return sequence % 97 == 7;
     }
 
     private static boolean isJob(int sequence) {
         return sequence % 11 != 3;
     }
 
+    static boolean isFiltered(long seed, int sequence) {
+        return filters(seed) && !isJob(sequence);
+    }
+
+    static boolean haveOneKey(int sequence, int other) {
+        return other >= 0 && other % KEYS == sequence % KEYS;
+    }
+
     static byte[] key(int sequence) {
         return new byte[] {(byte) (sequence % KEYS)};
     }
 
-    static List<Header> headers(int sequence) {
+    static List<Header> headers(long seed, int sequence) {
         var headers = new ArrayList<>(List.of(header("type", isJob(sequence) ? "job-1" : "other")));
-        if (isDelayed(sequence)) {
+        if (isDelayed(seed, sequence)) {
             headers.add(header(QueueHeaders.DELIVER_AFTER, Integer.toString(delayMs(sequence))));
         }
         if (expires(sequence)) {
@@ -88,94 +119,7 @@ final class WorkQueues {
         return headers;
     }
 
-    private static int delayMs(int sequence) {
-        return sequence * 977 % 6_000;
-    }
-
     private static Header header(String name, String value) {
         return Header.of(name, value.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// The number of a plain producer's record, -1 for any other.
-    private static int sequence(long content) {
-        return content >>> 32 < 2 ? (int) content : -1;
-    }
-
-    /// Whether the group may end the record without a member.
-    boolean mayEndUnsettled(long content) {
-        int sequence = sequence(content);
-        return sequence >= 0 && (expires(sequence) || isFiltered(sequence));
-    }
-
-    private boolean isFiltered(int sequence) {
-        return filters(cluster.seed()) && !isJob(sequence);
-    }
-
-    /// @param earliestMs of the broker's clock between the request and its response
-    void delivered(TopicIdPartition id, Record record, long earliestMs, long latestMs, BitSet settled) {
-        History history = cluster.checks().commits().history(id);
-        int offset = (int) record.offset();
-        int sequence = sequence(history.content(offset));
-        if (sequence < 0) {
-            return;
-        }
-        String what = id.topicPartition() + " at " + offset + " was delivered ";
-        if (isFiltered(sequence)) {
-            cluster.fail(what + "against the filter", null);
-        } else if (expires(sequence) && record.timestamp() + EXPIRY_MS < earliestMs) {
-            cluster.fail(what + "after its expiry", null);
-        } else if (isDelayed(sequence)) {
-            cluster.log().note(null, "delayed record delivered", "");
-            if (record.timestamp() + delayMs(sequence) > latestMs) {
-                cluster.fail(what + "early", null);
-            }
-        } else if (isOrdered()) {
-            for (int before = settled.nextClearBit(0); before < offset; before = settled.nextClearBit(before + 1)) {
-                int other = sequence(history.content(before));
-                if (other >= 0
-                        && other % KEYS == sequence % KEYS
-                        && !isDelayed(other)
-                        && !mayEndUnsettled(history.content(before))) {
-                    cluster.fail(what + "before " + before + ", which has its key", null);
-                }
-            }
-        }
-    }
-
-    /// What the partition's leader has still to do, null if nothing.
-    @Nullable
-    String complaint(TopicIdPartition id, BitSet settled, BitSet confirmed) {
-        PartitionRegistration partition =
-                cluster.checks().metadata().image().topics().partition(id.topicPartition());
-        SimulatedNode.Process process = partition == null || !partition.hasLeader()
-                ? null
-                : cluster.node(partition.leader()).process();
-        SimulatedNode.Broker leader = process == null ? null : process.broker();
-        QueueFigures figures = leader == null
-                ? null
-                : leader.view().shareSessions().partitions().queueFigures(Integer.MAX_VALUE).stream()
-                        .filter(it -> it.partition().equals(id.topicPartition()))
-                        .findFirst()
-                        .orElse(null);
-        if (figures == null
-                || !figures.complete()
-                || figures.ready() + figures.delayed() + figures.inFlight() + figures.retrying() + figures.blocked()
-                        > 0) {
-            return "the work queue on " + id.topicPartition() + " is not empty: " + figures;
-        }
-        History history = cluster.checks().commits().history(id);
-        long least = 0;
-        long most = 0;
-        for (int offset = 0; offset < history.size(); offset++) {
-            int sequence = sequence(history.content(offset));
-            if (sequence >= 0 && expires(sequence) && !isFiltered(sequence)) {
-                least += settled.get(offset) ? 0 : 1;
-                most += confirmed.get(offset) ? 0 : 1;
-            }
-        }
-        return figures.expired() >= least && figures.expired() <= most
-                ? null
-                : figures.expired() + " records of " + id.topicPartition() + " have expired, not " + least + " to "
-                        + most;
     }
 }
