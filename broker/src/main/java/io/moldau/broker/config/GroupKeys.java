@@ -38,7 +38,7 @@ public final class GroupKeys {
                     "offsets.retention.minutes", ConfigType.intAtLeast(1))
             .defaultTo(10_080)
             .importance(HIGH)
-            .describedAs("How long offsets of an empty group are kept.");
+            .describedAs("How long offsets of an empty group are kept. Those of `moldau-redrive-GROUP` do not expire.");
 
     public static final ConfigKey<Integer> OFFSETS_TOPIC_COMPRESSION_CODEC = ConfigKey.of(
                     "offsets.topic.compression.codec", ConfigType.anyInt())

@@ -443,6 +443,9 @@ final class CommittedOffsets {
         if (ofGroup == null || ofGroup.size() == 0) {
             return !isAnythingPending(group.groupId());
         }
+        if (RedriveGroups.includes(group.groupId())) {
+            return false;
+        }
         boolean allExpired = !isAnythingPending(group.groupId());
         for (var entry : ofGroup.entries()) {
             if (isExpired(group, entry.getKey(), entry.getValue(), nowMs)

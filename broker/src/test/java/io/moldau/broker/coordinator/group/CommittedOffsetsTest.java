@@ -235,6 +235,26 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void thePositionOfARedriveStaysAsLongAsItsTopic() {
+        String redrive = RedriveGroups.of("workers");
+        it.run(it.shard().onLoaded(it.nowMs()));
+        it.commit(it.commitRequest("", -1, "t", 0, 6L));
+        it.inGroup(redrive);
+        it.commit(it.commitRequest("", -1, "t", 0, 6L));
+        it.commit(it.commitRequest("", -1, "u", 0, 6L));
+        it.restart();
+        it.advance(RETENTION_MS + 2 * CHECK_MS);
+
+        assertThat(it.shard().group(GroupHarness.GROUP)).isNull();
+        assertThat(it.committed("t", 0)).isEqualTo(6);
+        it.deleteOffsets("u", 0);
+        assertThat(it.committed("u", 0)).isEqualTo(-1);
+        it.run(it.shard().onTopicsDeleted(Map.of("t", new Uuid(1, 2))));
+        it.advance(CHECK_MS);
+        assertThat(it.shard().group(redrive)).isNull();
+    }
+
+    @Test
     void offsetsOfALiveGroupExpireOnlyForTopicsItDoesNotRead() {
         var ids = it.stableGroup(1);
         it.run(it.shard().onLoaded(it.nowMs()));
