@@ -5,6 +5,7 @@ import io.moldau.ops.report.ErrorRemedy;
 import io.moldau.ops.report.Words;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -48,6 +49,19 @@ public record AdminCalls(
     /// Waits for an answer.
     <T> T get(String what, KafkaFuture<T> answer) {
         return get(null, what, answer);
+    }
+
+    /// The same, empty if the topic does not exist or cannot.
+    <T> Optional<T> ofTopic(String what, KafkaFuture<T> response) {
+        try {
+            return Optional.of(get(what, response));
+        } catch (ToolException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException
+                    || e.getCause() instanceof InvalidTopicException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private static ToolException interrupted(String what) {
@@ -118,7 +132,9 @@ public record AdminCalls(
                         "Check sasl.mechanism and the credentials in sasl.jaas.config, in --command-config or the profile.");
             case AuthorizationException _ ->
                 new ToolException(
-                        "The cluster rejected " + what + ": " + reason, "Ask for an ACL, or use another principal.");
+                        "The cluster rejected " + what + ": " + reason,
+                        "Ask for an ACL, or use another principal.",
+                        cause);
             case UnsupportedVersionException _ ->
                 new ToolException(
                         "The cluster does not support " + what + ": " + reason,
@@ -128,7 +144,8 @@ public record AdminCalls(
             case UnknownTopicOrPartitionException _, InvalidTopicException _ ->
                 new ToolException(
                         "The cluster rejected " + what + ": " + reason,
-                        "'moldau topics list --internal' shows the names of all topics.");
+                        "'moldau topics list --internal' shows the names of all topics.",
+                        cause);
             case TopicExistsException _ ->
                 new ToolException(
                         "The cluster rejected " + what + ": " + reason,

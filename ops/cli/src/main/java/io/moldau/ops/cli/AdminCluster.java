@@ -45,6 +45,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -67,6 +68,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -305,6 +307,13 @@ final class AdminCluster implements Cluster {
         return names.stream()
                 .map(name -> topic(calls.get("the description of topic " + name, required(answers, name))))
                 .toList();
+    }
+
+    @Override
+    public Optional<Set<AclOperation>> permissions(String topic) {
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        var response = required(admin.describeTopics(List.of(topic), options).topicNameValues(), topic);
+        return calls.ofTopic("the description of topic " + topic, response).map(TopicDescription::authorizedOperations);
     }
 
     private static Topic topic(TopicDescription topic) {

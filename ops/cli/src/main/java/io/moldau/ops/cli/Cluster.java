@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,10 @@ public interface Cluster extends AutoCloseable {
 
     /// All names, sorted.
     Set<String> topicNames();
+
+    /// What this principal may do with the topic; empty if the topic does not exist. One that it may not describe
+    /// is a failure, whether it exists or not.
+    Optional<Set<AclOperation>> permissions(String topic);
 
     /// In the order of the names. A topic that does not exist is a failure.
     List<Topic> topics(Collection<String> names);

@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.broker.coordinator.group.RedriveGroups;
 import io.moldau.ops.report.TextTable;
 import io.moldau.ops.report.Words;
 import java.util.LinkedHashMap;
@@ -11,9 +12,12 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +31,9 @@ import picocli.CommandLine.Parameters;
             "",
             "Each letter goes back once: the position in the dead-letter topic is committed in the same transaction, under the group and transactional id moldau-redrive-GROUP. The original topic needs moldau.queue.headers=true. Ordinary consumers of it see the records again.",
             "",
-            "GONE counts letters without a copy whose original is deleted. They are passed over, and make the exit status 1."
+            "GONE counts letters without a copy whose original is deleted. They are passed over, and make the exit status 1.",
+            "",
+            "It needs DESCRIBE_CONFIGS on GROUP, READ on the dead-letter topic, READ on the group and WRITE on the transactional id moldau-redrive-GROUP, and WRITE and DESCRIBE_CONFIGS on the original topics. Letters without a copy also need READ there."
         },
         footer = {"", "Examples:", "  moldau queue redrive workers --dry-run", "  moldau queue redrive workers -n 100"})
 final class QueueRedriveCommand extends ClusterCommand {
@@ -51,11 +57,6 @@ final class QueueRedriveCommand extends ClusterCommand {
 
     QueueRedriveCommand(ToolContext context) {
         super(context);
-    }
-
-    /// Also the transactional id.
-    static String positionGroup(String group) {
-        return "moldau-redrive-" + group;
     }
 
     @Override
@@ -98,13 +99,14 @@ final class QueueRedriveCommand extends ClusterCommand {
     }
 
     private String deadLetterTopic(Cluster cluster) {
-        String topic = QueueSettings.ofGroup(cluster, group, TOPIC_SETTING);
+        String topic = NeededAcl.onGroup(AclOperation.DESCRIBE_CONFIGS, group)
+                .call(() -> QueueSettings.ofGroup(cluster, group, TOPIC_SETTING));
         if (topic.isEmpty()) {
             throw new ToolException(
                     "Group " + group + " has no dead-letter topic: " + TOPIC_SETTING + " is not set.",
                     "Check the name with 'moldau groups list'.");
         }
-        if (!cluster.topicNames().contains(topic)) {
+        if (!NeededAcl.checkTopic(cluster, topic, AclOperation.READ)) {
             throw new ToolException(
                     "The dead-letter topic " + topic + " of group " + group + " does not exist.",
                     "There is nothing to redrive. Check " + TOPIC_SETTING + " with 'moldau configs show group " + group
@@ -115,7 +117,7 @@ final class QueueRedriveCommand extends ClusterCommand {
 
     private Properties producing(long timeoutMs) {
         Properties properties = options().properties();
-        properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, positionGroup(group));
+        properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, RedriveGroups.of(group));
         properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true");
         properties.put(ProducerConfig.ACKS_CONFIG, "all");
         properties.put(ProducerConfig.LINGER_MS_CONFIG, "0");
@@ -129,7 +131,7 @@ final class QueueRedriveCommand extends ClusterCommand {
 
     private Properties readingLetters() {
         Properties properties = reading("read_committed", "earliest");
-        properties.put(ConsumerConfig.GROUP_ID_CONFIG, positionGroup(group));
+        properties.put(ConsumerConfig.GROUP_ID_CONFIG, RedriveGroups.of(group));
         return properties;
     }
 
@@ -150,6 +152,14 @@ final class QueueRedriveCommand extends ClusterCommand {
         Throwable cause = failure;
         while (!(cause instanceof ApiException) && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof TransactionalIdAuthorizationException) {
+            return NeededAcl.onTransactionalId(AclOperation.WRITE, RedriveGroups.of(group))
+                    .missing();
+        }
+        if (cause instanceof GroupAuthorizationException) {
+            return NeededAcl.onGroup(dryRun ? AclOperation.DESCRIBE : AclOperation.READ, RedriveGroups.of(group))
+                    .missing();
         }
         return cause instanceof ProducerFencedException || cause instanceof InvalidProducerEpochException
                 ? new ToolException(

@@ -1,5 +1,6 @@
 package io.moldau.ops.cli;
 
+import io.moldau.broker.coordinator.group.RedriveGroups;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +93,6 @@ final class Redrive {
                 .toList();
         letters.assign(all);
         Map<TopicPartition, Long> ends = letters.endOffsets(all);
-        // Every run commits every position, because one that is not committed again expires.
         all.forEach(it -> positions.put(it, new OffsetAndMetadata(letters.position(it))));
         long movedNanos = context.time().nanoseconds();
         long notedNanos = movedNanos;
@@ -164,8 +165,10 @@ final class Redrive {
             count(origin, 0, 1, 0);
             return;
         }
-        ConsumerRecord<byte[], byte[]> content =
-                letter.hasCopy() ? record : connections.originals().find(origin, letter.offset());
+        ConsumerRecord<byte[], byte[]> content = letter.hasCopy()
+                ? record
+                : NeededAcl.onTopic(AclOperation.READ, origin.topic())
+                        .call(() -> connections.originals().find(origin, letter.offset()));
         if (content == null) {
             count(origin, 0, 0, 1);
             context.note("The letter at " + place(record) + " has no copy, and its original, offset " + letter.offset()
@@ -194,13 +197,17 @@ final class Redrive {
             throw new ToolException(
                     "The letter at " + place(letter) + " is for partition " + origin + ", which does not exist.",
                     "Restore the partition, or skip the letter with 'moldau groups reset-offsets "
-                            + QueueRedriveCommand.positionGroup(group) + "'.");
+                            + RedriveGroups.of(group) + "'.");
         }
     }
 
     private int partitionsOfTarget(String topic) {
         Cluster cluster = connections.cluster();
-        if (!cluster.topicNames().contains(topic)) {
+        // A refusal in the middle of a transaction would leave aborted records in the other topics.
+        boolean exists = connections.producer() == null
+                ? NeededAcl.checkTopic(cluster, topic, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)
+                : NeededAcl.checkTopic(cluster, topic, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS);
+        if (!exists) {
             return 0;
         }
         if (!QueueSettings.honoursHeaders(cluster, topic)) {
@@ -217,9 +224,10 @@ final class Redrive {
         if (producer != null) {
             producer.beginTransaction();
             try {
-                pending.forEach(producer::send);
+                // First, so that a refusal of the group leaves no aborted records, which a share group may read.
                 producer.sendOffsetsToTransaction(
                         Map.copyOf(positions), connections.letters().groupMetadata());
+                pending.forEach(producer::send);
                 producer.commitTransaction();
             } catch (KafkaException e) {
                 abort(producer, e);

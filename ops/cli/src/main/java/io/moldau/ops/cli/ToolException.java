@@ -13,6 +13,11 @@ public final class ToolException extends RuntimeException {
         this.remedy = remedy;
     }
 
+    ToolException(String message, String remedy, Throwable cause) {
+        super(message, cause);
+        this.remedy = remedy;
+    }
+
     public String remedy() {
         return remedy;
     }

@@ -29,6 +29,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -120,6 +121,11 @@ public class FakeCluster implements Cluster {
     @Override
     public Set<String> topicNames() {
         return new TreeSet<>(topics.keySet());
+    }
+
+    @Override
+    public Optional<Set<AclOperation>> permissions(String topic) {
+        return Optional.ofNullable(topics.get(topic)).map(_ -> Set.of(AclOperation.values()));
     }
 
     @Override

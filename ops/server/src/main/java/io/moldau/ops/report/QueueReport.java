@@ -89,7 +89,7 @@ public record QueueReport(String groupId, List<TopicPartition> partitions, List<
 
     public String text() {
         if (partitions.isEmpty()) {
-            return "The group has not read any partition yet.";
+            return "The group has not read any partition yet, or this principal lacks DESCRIBE on its topics.";
         }
         var table = new TextTable(
                 "TOPIC",
