@@ -196,7 +196,7 @@ groups:
           description: "This is a bug. Keep the node logs and the metadata directories, and report it."
           runbook_url: "ops/docs/operations.md#moldauwrongepochinmetadatalog"
       - alert: MoldauGroupBehind
-        expr: "moldau_consumergroup_lag_max_seconds > 600"
+        expr: "moldau_consumergroup_lag_max_seconds{consumergroup!~\"moldau-redrive-.*\"} > 600"
         for: 5m
         labels:
           severity: warning
@@ -205,7 +205,7 @@ groups:
           description: "Its consumers are too slow or have stopped. `moldau groups describe` shows the partitions."
           runbook_url: "ops/docs/operations.md#moldaugroupbehind"
       - alert: MoldauGroupStuck
-        expr: "sum by (consumergroup, topic) (kafka_consumergroup_lag) > 0 and sum by (consumergroup, topic) (delta(kafka_consumergroup_current_offset[10m])) == 0"
+        expr: "sum by (consumergroup, topic) (kafka_consumergroup_lag{consumergroup!~\"moldau-redrive-.*\"}) > 0 and sum by (consumergroup, topic) (delta(kafka_consumergroup_current_offset[10m])) == 0"
         for: 10m
         labels:
           severity: warning
@@ -356,6 +356,15 @@ groups:
           summary: "Group {{ $labels.group }} has a record of {{ $labels.topic }} that is unfinished after an hour"
           description: "`moldau queue status` shows whether records are ready, retrying or blocked."
           runbook_url: "ops/docs/operations.md#moldauqueuerecordold"
+      - alert: MoldauQueueBlocked
+        expr: "sum by (group, topic, partition) (moldau_queue_records{state=~\"blocked|retrying|in_flight\"}) > 8500 and sum by (group, topic, partition) (moldau_queue_records{state=~\"blocked|retrying\"}) > 4500"
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Blocked and retrying records of group {{ $labels.group }} fill its limit in {{ $labels.topic }}-{{ $labels.partition }}"
+          description: "At 10,000 unfinished records, or 9,000 on a topic with headers, the leader reads no further and all other keys wait."
+          runbook_url: "ops/docs/operations.md#moldauqueueblocked"
       - alert: MoldauQueueDeadRecords
         expr: "sum by (group, topic) (increase(moldau_queue_dead_records_total[15m])) > 0"
         for: 1m

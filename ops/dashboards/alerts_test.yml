@@ -421,6 +421,10 @@ tests:
         values: "5x4 900x20"
       - series: "moldau_consumergroup_lag_max_seconds{instance=\"a:9644\",consumergroup=\"h\"}"
         values: "5x24"
+      - series: "moldau_consumergroup_lag_max_seconds{instance=\"a:9644\",consumergroup=\"moldau-redrive-g\"}"
+        values: "5x4 900x20"
+      - series: "moldau_consumergroup_lag_max_seconds{instance=\"a:9644\",consumergroup=\"moldau-redrive-h\"}"
+        values: "5x24"
     alert_rule_test:
       - eval_time: 1m
         alertname: MoldauGroupBehind
@@ -446,6 +450,14 @@ tests:
       - series: "kafka_consumergroup_lag{instance=\"a:9644\",consumergroup=\"h\",topic=\"t\",partition=\"0\"}"
         values: "7x60"
       - series: "kafka_consumergroup_current_offset{instance=\"a:9644\",consumergroup=\"h\",topic=\"t\",partition=\"0\"}"
+        values: "100+5x60"
+      - series: "kafka_consumergroup_lag{instance=\"a:9644\",consumergroup=\"moldau-redrive-g\",topic=\"t\",partition=\"0\"}"
+        values: "7x60"
+      - series: "kafka_consumergroup_current_offset{instance=\"a:9644\",consumergroup=\"moldau-redrive-g\",topic=\"t\",partition=\"0\"}"
+        values: "100x60"
+      - series: "kafka_consumergroup_lag{instance=\"a:9644\",consumergroup=\"moldau-redrive-h\",topic=\"t\",partition=\"0\"}"
+        values: "7x60"
+      - series: "kafka_consumergroup_current_offset{instance=\"a:9644\",consumergroup=\"moldau-redrive-h\",topic=\"t\",partition=\"0\"}"
         values: "100+5x60"
     alert_rule_test:
       - eval_time: 2m
@@ -741,6 +753,37 @@ tests:
               summary: "Group workers has a record of jobs that is unfinished after an hour"
               description: "`moldau queue status` shows whether records are ready, retrying or blocked."
               runbook_url: "ops/docs/operations.md#moldauqueuerecordold"
+  - interval: 30s
+    name: MoldauQueueBlocked
+    input_series:
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"0\",state=\"blocked\"}"
+        values: "0x4 8999x30"
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"0\",state=\"retrying\"}"
+        values: "0x4 1x30"
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"1\",state=\"blocked\"}"
+        values: "5000x34"
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"1\",state=\"ready\"}"
+        values: "50000x34"
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"1\",state=\"delayed\"}"
+        values: "50000x34"
+      - series: "moldau_queue_records{instance=\"a:9644\",group=\"workers\",topic=\"jobs\",partition=\"2\",state=\"in_flight\"}"
+        values: "9000x34"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MoldauQueueBlocked
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: MoldauQueueBlocked
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              group: "workers"
+              topic: "jobs"
+              partition: "0"
+            exp_annotations:
+              summary: "Blocked and retrying records of group workers fill its limit in jobs-0"
+              description: "At 10,000 unfinished records, or 9,000 on a topic with headers, the leader reads no further and all other keys wait."
+              runbook_url: "ops/docs/operations.md#moldauqueueblocked"
   - interval: 30s
     name: MoldauQueueDeadRecords
     input_series:

@@ -18,7 +18,7 @@ public final class Dashboards {
     public static final Path FOLDER = Checkout.file("ops/dashboards");
 
     private static final List<String> FILES =
-            List.of("cluster.json", "broker.json", "topics.json", "groups.json", "quorum.json");
+            List.of("cluster.json", "broker.json", "topics.json", "groups.json", "queues.json", "quorum.json");
 
     private static final Pattern EXPRESSION = Pattern.compile("(?m)^ {8}expr: (\".*\")$");
     private static final Pattern ALERT = Pattern.compile("(?m)^ {6}- alert: (\\w+)$");

@@ -34,6 +34,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -168,15 +169,22 @@ class PrometheusIT {
                                 "enable.auto.commit",
                                 "false"),
                         new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer());
+                var worker = new KafkaShareConsumer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "workers"),
+                        new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            var topic = new NewTopic("words", 6, (short) 3).configs(Map.of("flush.messages", "5"));
+            var topic = new NewTopic("words", 6, (short) 3)
+                    .configs(Map.of("flush.messages", "5", "moldau.queue.headers", "true"));
             admin.createTopics(List.of(topic)).all().get();
             consumer.subscribe(List.of("words"));
+            worker.subscribe(List.of("words"));
             int partitions = 6;
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
             // On a busy machine the group may not have committed anything by the last of these scrapes.
             while (scrapes(client, api) < SCRAPES * NODES
-                    || !hasValue(query(client, api, "deriv(kafka_consumergroup_current_offset[30s])"))) {
+                    || !hasValue(query(client, api, "deriv(kafka_consumergroup_current_offset[30s])"))
+                    || !hasValue(query(client, api, "rate(moldau_queue_dead_records_total[30s])"))) {
                 assertThat(System.nanoTime()).as("Prometheus scrapes the nodes").isLessThan(deadline);
                 disturb(cluster.nodes().get(partitions % NODES));
                 for (int i = 0; i < 20; i++) {
@@ -184,6 +192,7 @@ class PrometheusIT {
                 }
                 consumer.poll(Duration.ofMillis(500));
                 consumer.commitSync();
+                worker.poll(Duration.ofMillis(100));
                 partitions++;
                 admin.createPartitions(Map.of("words", NewPartitions.increaseTo(partitions)))
                         .all()
