@@ -169,7 +169,7 @@ enum PlantedBug {
 
     /// A work queue's start offset passes records that are still waiting.
     DELAYED_RECORDS_FORGOTTEN(new Swap(
-            "io/moldau/broker/share/QueueRecords",
+            "io/moldau/broker/share/QueueSnapshots",
             "startOffset",
             "io/moldau/broker/share/DelayedRecords",
             "lowestOffset",
