@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The records of a work queue that wait for their due time. Pure; owned by [QueueIntake].
 ///
@@ -220,6 +221,11 @@ final class DelayedRecords {
 
     long countDue(long nowMs) {
         return index.countDue(nowMs);
+    }
+
+    /// As [DueIndex#offsetsDue], of those in memory.
+    long @Nullable [] offsetsDue(long afterMs, long untilMs, int most) {
+        return index.offsetsDue(afterMs, untilMs, most);
     }
 
     boolean isEmpty() {

@@ -2,8 +2,10 @@ package io.moldau.broker.share;
 
 import io.moldau.common.memory.MemoryShare;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Waiting records by due time and offset: a binary heap of three longs each, in small arrays. Pure; one owner.
 final class DueIndex {
@@ -129,6 +131,25 @@ final class DueIndex {
 
     private int countDue(int at, long nowMs) {
         return at >= size || get(at, DUE) > nowMs ? 0 : 1 + countDue(2 * at + 1, nowMs) + countDue(2 * at + 2, nowMs);
+    }
+
+    /// The offsets of the records that are due after one time and by another, in no order; null if there are more.
+    long @Nullable [] offsetsDue(long afterMs, long untilMs, int most) {
+        long[] offsets = new long[Math.min(most, size)];
+        int count = collect(0, afterMs, untilMs, offsets, 0);
+        return count > offsets.length ? null : Arrays.copyOf(offsets, count);
+    }
+
+    /// @return the new count; beyond the array's length if it is too short
+    private int collect(int at, long afterMs, long untilMs, long[] offsets, int before) {
+        if (at >= size || before > offsets.length || get(at, DUE) > untilMs) {
+            return before;
+        }
+        int count = before;
+        if (get(at, DUE) > afterMs && count++ < offsets.length) {
+            offsets[before] = get(at, OFFSET);
+        }
+        return collect(2 * at + 2, afterMs, untilMs, offsets, collect(2 * at + 1, afterMs, untilMs, offsets, count));
     }
 
     /// The place of a record that about half of the others precede.

@@ -14,6 +14,7 @@ import io.moldau.common.time.TimerTask;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +51,10 @@ public final class QueuePartition {
     public static final class Claim {
         private final QueueRecords.Taken taken;
         private final int maxBytes;
+        private final List<PrefetchedBatches> prefetched;
 
-        private Claim(QueueRecords.Taken taken, int maxBytes) {
+        private Claim(QueueRecords.Taken taken, int maxBytes, List<PrefetchedBatches> prefetched) {
+            this.prefetched = prefetched;
             this.taken = taken;
             this.maxBytes = maxBytes;
         }
@@ -70,8 +73,10 @@ public final class QueuePartition {
     private final QueueRecords records;
     private final QueueIntake intake;
     private final QueueReader reader;
+    private final DuePrefetch prefetch;
     private final String groupId;
 
+    private boolean prefetching;
     private boolean stepping;
     private @Nullable TimerTask timer;
     private long nextReadNanos;
@@ -91,6 +96,7 @@ public final class QueuePartition {
         this.groupId = owner.key().groupId();
         this.nextReadNanos = shared.time().nanoseconds();
         this.nextSaveNanos = nextReadNanos;
+        this.prefetch = new DuePrefetch(shared.queues().windowMemory(), nextReadNanos);
     }
 
     private Now now() {
@@ -119,18 +125,21 @@ public final class QueuePartition {
                 return null;
             }
             QueueRecords.Taken taken = records.take(demand.memberId(), terms, bytes, now());
+            List<PrefetchedBatches> prefetched = prefetch.batches();
             review();
             if (taken.records().isEmpty()) {
                 return null;
             }
             owner.expireAt(taken.lock());
-            return new Claim(taken, bytes);
+            return new Claim(taken, bytes, prefetched);
         }
     }
 
     /// Not on an event loop.
     public Delivered read(Claim claim) {
-        QueueReader.Delivery delivery = reader.deliver(claim.taken.records(), claim.maxBytes);
+        List<RecordFacts> wanted =
+                claim.taken.records().stream().map(it -> it.facts).toList();
+        QueueReader.Delivery delivery = reader.deliver(wanted, claim.maxBytes, claim.prefetched);
         List<AcquiredRecords> acquired;
         synchronized (owner) {
             acquired = records.sent(claim.taken, delivery, shared.time().nanoseconds());
@@ -167,6 +176,7 @@ public final class QueuePartition {
         if (owner.isStopping()) {
             return;
         }
+        reviewPrefetch(now);
         if (wait <= 0) {
             startStep();
         } else if (wait != Long.MAX_VALUE && (timer == null || timer.deadlineNanos() - now.nanos() > wait)) {
@@ -315,6 +325,63 @@ public final class QueuePartition {
         }
     }
 
+    // --- prefetching, beside the steps so that a slow disk does not hold up what is due ---
+
+    private void reviewPrefetch(Now now) {
+        DelayedRecords delays = intake.delays();
+        if (prefetching) {
+            return;
+        }
+        if (delays != null && prefetch.isDue(delays, now)) {
+            prefetching = true;
+            shared.background().execute(() -> prefetch(null, 0));
+        } else if (!records.hasReady(Integer.MAX_VALUE)) {
+            prefetch.dropIfPassed(delays == null ? Long.MAX_VALUE : delays.firstDueMs());
+        }
+    }
+
+    /// @param planned null begins a round
+    private void prefetch(long @Nullable [] planned, int from) {
+        boolean goesOn = false;
+        try {
+            long[] offsets = planned == null ? planPrefetch() : planned;
+            if (offsets == null) {
+                return;
+            }
+            QueueReader.Prefetched read = reader.prefetch(offsets, from);
+            synchronized (owner) {
+                goesOn = !owner.isStopping()
+                        && (read.batches() == null || prefetch.add(read.batches()))
+                        && read.handled() > 0
+                        && from + read.handled() < offsets.length;
+            }
+            if (goesOn) {
+                shared.background().execute(() -> prefetch(offsets, from + read.handled()));
+            }
+        } finally {
+            if (!goesOn) {
+                synchronized (owner) {
+                    prefetching = false;
+                    review();
+                }
+            }
+        }
+    }
+
+    private long @Nullable [] planPrefetch() {
+        long[] offsets;
+        synchronized (owner) {
+            DelayedRecords delays = intake.delays();
+            offsets = delays == null || owner.isStopping()
+                    ? null
+                    : prefetch.plan(delays, reader.averageRecordBytes(), now());
+        }
+        if (offsets != null) {
+            Arrays.sort(offsets);
+        }
+        return offsets;
+    }
+
     // --- for the share partition, under its monitor ---
 
     QueueFigures figures() {
@@ -332,6 +399,7 @@ public final class QueuePartition {
 
     void close() {
         cancelTimer();
+        prefetch.clear();
         records.close();
     }
 }

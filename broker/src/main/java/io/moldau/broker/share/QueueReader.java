@@ -9,6 +9,7 @@ import io.moldau.common.ApiException;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.BatchReader;
 import io.moldau.log.LogSlice;
+import io.moldau.wire.protocol.BufferRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.BatchPayload;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,10 @@ final class QueueReader {
 
     /// Wanted records that are closer together are read at once.
     private static final int NEAR_OFFSETS = 64;
+
+    // What one background task prefetches.
+    private static final int PREFETCH_RECORDS = 2_048;
+    private static final int PREFETCH_BYTES = 256 << 10;
 
     private static final long DOWNLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -173,14 +179,14 @@ final class QueueReader {
 
     /// @param wanted in the order of offsets
     /// @param maxBytes a first batch may be larger
-    Delivery deliver(List<QueuedRecord> wanted, int maxBytes) {
+    Delivery deliver(List<RecordFacts> wanted, int maxBytes, List<PrefetchedBatches> prefetched) {
         long expected = MIN_READ_BYTES;
-        for (QueuedRecord record : wanted) {
+        for (RecordFacts record : wanted) {
             expected += sizeOf(record) + RecordBatch.HEADER_SIZE;
         }
         var response = new QueueResponse(buffers, Math.clamp(Math.min(expected, maxBytes), 1, READ_BYTES), wanted);
         try {
-            return fill(response, wanted);
+            return fill(response, wanted, prefetched);
         } catch (IOException | ApiException | MalformedMessageException e) {
             return new Delivery(
                     response.records(),
@@ -194,16 +200,52 @@ final class QueueReader {
         }
     }
 
-    private long sizeOf(QueuedRecord record) {
-        return record.facts.size() == 0
-                ? averageRecordBytes
-                : (long) record.facts.size() + QueueResponse.RECORD_OVERHEAD;
+    /// @param batches null if none of these records can be kept
+    /// @param handled how many offsets that covers; 0 if the log cannot be read now, which a delivery will report
+    record Prefetched(@Nullable PrefetchedBatches batches, int handled) {}
+
+    /// Reads the records of some offsets.
+    ///
+    /// @param offsets ascending
+    Prefetched prefetch(long[] offsets, int from) {
+        var wanted = new ArrayList<RecordFacts>();
+        for (int i = from; i < Math.min(offsets.length, from + PREFETCH_RECORDS); i++) {
+            wanted.add(new RecordFacts(offsets[i], 0, 0, -1, -1, RecordFacts.NEVER));
+        }
+        Delivery read = deliver(wanted, PREFETCH_BYTES, List.of());
+        try {
+            int size = read.records().sizeInBytes();
+            if (!(read.records() instanceof BufferRecords inMemory) || size == 0 || size > PREFETCH_BYTES) {
+                return new Prefetched(null, read.handled());
+            }
+            byte[] bytes = new byte[size];
+            inMemory.buffer().get(inMemory.buffer().position(), bytes);
+            long[] found = IntStream.range(0, read.handled())
+                    .filter(i -> !read.missing().get(i))
+                    .mapToLong(i -> offsets[from + i])
+                    .toArray();
+            return new Prefetched(new PrefetchedBatches(bytes, found), read.handled());
+        } finally {
+            FileReads.release(read.records());
+        }
     }
 
-    private Delivery fill(QueueResponse response, List<QueuedRecord> wanted) throws IOException {
+    int averageRecordBytes() {
+        return averageRecordBytes;
+    }
+
+    private long sizeOf(RecordFacts record) {
+        return record.size() == 0 ? averageRecordBytes : (long) record.size() + QueueResponse.RECORD_OVERHEAD;
+    }
+
+    private Delivery fill(QueueResponse response, List<RecordFacts> wanted, List<PrefetchedBatches> prefetched)
+            throws IOException {
         BatchReader reader = batchReader();
         response.missBelow(partition.logStartOffset());
         while (response.wantsMore()) {
+            if (response.addPrefetched(prefetched, reader)) {
+                continue;
+            }
             FetchedRecords read =
                     read(response.next(), readBytes(wanted, response.handled()), FetchIsolation.HIGH_WATERMARK);
             if (read == null) {
@@ -243,7 +285,7 @@ final class QueueReader {
     }
 
     /// Enough for the wanted records that follow each other closely; 1 reads one batch.
-    private int readBytes(List<QueuedRecord> wanted, int from) {
+    private int readBytes(List<RecordFacts> wanted, int from) {
         long bytes = 1;
         for (int i = from + 1; i < wanted.size() && bytes < READ_BYTES; i++) {
             long distance = wanted.get(i).offset() - wanted.get(i - 1).offset();

@@ -25,12 +25,12 @@ final class QueueResponse extends OutputStream {
 
     private final MemorySource.Block block;
     private final ByteBuffer out;
-    private final List<QueuedRecord> wanted;
+    private final List<RecordFacts> wanted;
     private final BitSet missing = new BitSet();
     private int handled;
     private boolean full;
 
-    QueueResponse(MemorySource buffers, int capacity, List<QueuedRecord> wanted) {
+    QueueResponse(MemorySource buffers, int capacity, List<RecordFacts> wanted) {
         this.block = buffers.allocate(capacity);
         this.out = block.buffer().limit(capacity);
         this.wanted = wanted;
@@ -100,6 +100,23 @@ final class QueueResponse extends OutputStream {
                 missing.clear(before, wanted.size());
             }
         }
+    }
+
+    /// Adds the next wanted records from their copies.
+    ///
+    /// @return false if they have to be read from the log
+    boolean addPrefetched(List<PrefetchedBatches> prefetched, BatchReader reader) {
+        for (PrefetchedBatches copies : prefetched) {
+            RecordBatch batch = copies.batchOf(wanted, handled);
+            if (batch != null) {
+                add(batch, batch.payload(), true, reader);
+                // A first record that does not fit is sent as it is stored.
+                boolean tooLarge = full && isEmpty();
+                full &= !tooLarge;
+                return !tooLarge;
+            }
+        }
+        return false;
     }
 
     private void select(RecordBatch batch, RecordScan records) {
