@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -88,6 +89,7 @@ public final class Partition {
     private volatile Role role = new Role.Follower(-1, -1);
     private volatile TopicSettings settings;
     private volatile long highWatermark;
+    private final AtomicLong committedTruncations = new AtomicLong();
 
     /// Guarded by `watcherLock`, read without it.
     private volatile PartitionWatcher[] watchers = NO_WATCHERS;
@@ -452,7 +454,16 @@ public final class Partition {
 
     /// Inside the mailbox, after a truncation: the only time that the high watermark falls.
     void resetHighWatermark() {
+        LogView view = log.view();
+        if (view.logEndOffset() < highWatermark || view.logEndOffset() == view.logStartOffset()) {
+            committedTruncations.incrementAndGet();
+        }
         highWatermark = log.highWatermark();
+    }
+
+    /// Changes whenever records below the high watermark may have been replaced, as after an unclean election.
+    public long committedTruncations() {
+        return committedTruncations.get();
     }
 
     // --- as the leader of followers ---

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a work queue that wait for their due time. Pure; owned by [QueueIntake].
+/// The records of a work queue that wait for their due time. Pure; owned by a [QueueIntake] or a [QueueStandby].
 ///
 /// They leave in the order of due time and offset, so a cursor says which have left, and the rest can be read from the
 /// log again. That happens after a load, and for those that did not fit into memory. None leaves meanwhile, or the
@@ -30,8 +30,8 @@ final class DelayedRecords {
     private final MemoryShare memory;
     private final DueIndex index;
     private final long from;
-    private final long storedEnd;
-    private final TreeMap<Long, Integer> storedOpen;
+    private long storedEnd;
+    private TreeMap<Long, Integer> storedOpen;
     private final Map<Integer, List<Reopened>> reopenedByKey = new HashMap<>();
     private Place cursor;
 
@@ -42,6 +42,9 @@ final class DelayedRecords {
 
     /// No record below is evicted or still to be read again.
     private long lowestOutside;
+
+    /// No record below has been looked for, or is here any more.
+    private long rescanStart;
 
     private long rescanPosition;
     private long rescanEnd;
@@ -54,9 +57,64 @@ final class DelayedRecords {
         this.storedEnd = Math.min(stored.end(), logEnd);
         this.cursor = new Place(stored.cursorMs(), stored.cursorOffset());
         this.rescanPosition = Math.max(Math.max(stored.lowest(), from), start);
+        this.rescanStart = rescanPosition;
         this.rescanEnd = storedEnd;
         this.lowestOutside = isRescanning() ? rescanPosition : Long.MAX_VALUE;
         this.storedOpen = new TreeMap<>(isRescanning() ? stored.open().subMap(rescanPosition, rescanEnd) : Map.of());
+    }
+
+    /// Becomes what the constructor and a rescan up to the present position would have made of a later state. Only
+    /// for a [QueueStandby], from which no record has left.
+    ///
+    /// @return false if a record of that state may have been passed over or dropped; this is then only to be closed
+    boolean follow(QueueState.Delays later, long start, long logEnd) {
+        long first = Math.max(Math.max(later.lowest(), from), start);
+        long end = Math.min(later.end(), logEnd);
+        var laterCursor = new Place(later.cursorMs(), later.cursorOffset());
+        if (Math.min(later.from(), logEnd) != from
+                || first < rescanStart
+                || first >= end
+                || end < rescanPosition
+                || laterCursor.compareTo(cursor) < 0
+                || laterCursor.compareTo(horizon) >= 0) {
+            return false;
+        }
+
+        var open = new TreeMap<>(later.open().subMap(first, end));
+        var left = new HashMap<Long, RecordFacts>();
+        reopenedByKey
+                .values()
+                .forEach(ofKey -> ofKey.forEach(it -> left.put(it.facts().offset(), it.facts())));
+        reopenedByKey.clear();
+        while (index.size() > 0 && index.firstPlace().compareTo(laterCursor) <= 0) {
+            RecordFacts record = index.removeFirst();
+            if (open.containsKey(record.offset())) {
+                left.put(record.offset(), record);
+            }
+        }
+        for (var record : open.headMap(rescanPosition).entrySet()) {
+            RecordFacts facts = left.get(record.getKey());
+            if (facts != null) {
+                reopen(facts, record.getValue());
+            } else if (!storedOpen.containsKey(record.getKey())) {
+                return false;
+            }
+        }
+
+        var _ = index.removeBelow(first);
+        cursor = laterCursor;
+        storedOpen = open;
+        storedEnd = end;
+        rescanEnd = end;
+        rescanStart = first;
+        lowestOutside = Math.max(first, Math.min(lowestOutside, rescanPosition));
+        moveRescan(Math.max(rescanPosition, first));
+        return true;
+    }
+
+    /// A standby leaves a part of the memory share to the partitions that the node leads.
+    void setStandby(boolean standby) {
+        index.setPercentOfShare(standby ? 75 : 100);
     }
 
     /// The state of a group that follows due times from that offset on.
@@ -132,14 +190,16 @@ final class DelayedRecords {
         for (RecordFacts record : scan.records()) {
             Integer deliveries = storedOpen.get(record.offset());
             if (deliveries != null) {
-                reopenedByKey
-                        .computeIfAbsent(record.key(), _ -> new ArrayList<>())
-                        .add(new Reopened(record, deliveries));
+                reopen(record, deliveries);
             } else {
                 var _ = add(record);
             }
         }
         moveRescan(scan.end());
+    }
+
+    private void reopen(RecordFacts record, int deliveries) {
+        reopenedByKey.computeIfAbsent(record.key(), _ -> new ArrayList<>()).add(new Reopened(record, deliveries));
     }
 
     private void moveRescan(long position) {
@@ -247,7 +307,7 @@ final class DelayedRecords {
         if (isRescanning() && rescanPosition < logStart) {
             moveRescan(logStart);
         }
-        return lost + (index.lowestOffset() < logStart ? index.removeIf((_, offset) -> offset < logStart) : 0);
+        return lost + index.removeBelow(logStart);
     }
 
     /// @param open the records that have left and are unfinished; this takes the map over

@@ -44,6 +44,7 @@ final class DueIndex {
 
     private final MemoryShare memory;
     private final List<long[]> chunks = new ArrayList<>();
+    private int percentOfShare = 100;
     private int size;
     private long lowestOffset = Long.MAX_VALUE;
     private boolean lowestIsGone;
@@ -61,12 +62,18 @@ final class DueIndex {
         return size;
     }
 
+    /// It grows only while no more of the share is used.
+    void setPercentOfShare(int percent) {
+        percentOfShare = percent;
+    }
+
     /// @return false if the share has no memory for it. The first array is always granted
     boolean add(RecordFacts record) {
         if (size == chunks.size() * CHUNK_RECORDS) {
             if (chunks.isEmpty()) {
                 memory.reserve(CHUNK_BYTES);
-            } else if (!memory.tryReserve(CHUNK_BYTES)) {
+            } else if (!memory.tryReserveWithin(
+                    CHUNK_BYTES, memory.limit() - memory.limit() / 100 * (100 - percentOfShare))) {
                 return false;
             }
             chunks.add(new long[CHUNK_RECORDS * LONGS]);
@@ -91,6 +98,10 @@ final class DueIndex {
     /// [Long#MAX_VALUE] if it is empty.
     long firstDueMs() {
         return size == 0 ? Long.MAX_VALUE : get(0, DUE);
+    }
+
+    Place firstPlace() {
+        return new Place(get(0, DUE), get(0, OFFSET));
     }
 
     RecordFacts removeFirst() {
@@ -178,6 +189,14 @@ final class DueIndex {
         shrink();
         searchLowest();
         return before - size;
+    }
+
+    /// @return how many were removed
+    int removeBelow(long first) {
+        if (lowestOffset < first && lowestIsGone) {
+            searchLowest();
+        }
+        return lowestOffset < first ? removeIf((_, offset) -> offset < first) : 0;
     }
 
     void clear() {

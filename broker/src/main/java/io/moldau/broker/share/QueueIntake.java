@@ -48,6 +48,7 @@ final class QueueIntake {
             QueueSettings settings,
             QueuePartition.Services services,
             QueueRecords.Loaded loaded,
+            @Nullable DelayedRecords known,
             QueueWindow window,
             ObjLongConsumer<QueuedRecord> entry) {
         this.settings = settings;
@@ -67,7 +68,9 @@ final class QueueIntake {
             stored = DelayedRecords.beginningAt(
                     restored.isEmpty() ? start : restored.lastEntry().getValue().last() + 1);
         }
-        this.delays = stored == null ? null : new DelayedRecords(stored, start, logEnd, services.delayMemory());
+        this.delays = known != null || stored == null
+                ? known
+                : new DelayedRecords(stored, start, logEnd, services.delayMemory());
         skipFinished();
     }
 

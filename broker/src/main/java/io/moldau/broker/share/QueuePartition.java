@@ -37,8 +37,6 @@ public final class QueuePartition {
     /// Memory that other partitions release wakes nobody.
     private static final long FULL_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int RESCAN_RECORDS = 8_192;
-
     /// What the work queues of a node share.
     public record Services(
             MemoryShare windowMemory,
@@ -92,7 +90,7 @@ public final class QueuePartition {
         this.settings = settings;
         this.records = records;
         this.intake = records.intake();
-        this.reader = new QueueReader(owner.partition(), shared.queues().buffers(), shared.counters());
+        this.reader = QueueReader.ofLeader(owner.partition(), shared.queues().buffers(), shared.counters());
         this.groupId = owner.key().groupId();
         this.nextReadNanos = shared.time().nanoseconds();
         this.nextSaveNanos = nextReadNanos;
@@ -207,15 +205,11 @@ public final class QueuePartition {
     }
 
     private long readableEnd() {
-        return isolation() == FetchIsolation.LAST_STABLE_OFFSET
-                ? owner.partition().lastStableOffset()
-                : owner.partition().highWatermark();
+        return reader.readableEnd(isolation());
     }
 
     private FetchIsolation isolation() {
-        return shared.settings().isReadCommitted(groupId)
-                ? FetchIsolation.LAST_STABLE_OFFSET
-                : FetchIsolation.HIGH_WATERMARK;
+        return shared.settings().isolation(groupId);
     }
 
     private void step() {
@@ -255,7 +249,9 @@ public final class QueuePartition {
         RecordFacts.Scan scan = null;
         long pauseNanos = FAILED_READ_NANOS;
         try {
-            scan = reader.scan(from, end, again ? RESCAN_RECORDS : most, isolation(), facts, again);
+            scan = again
+                    ? reader.rescan(from, end, isolation(), facts)
+                    : reader.scan(from, end, most, isolation(), facts);
             pauseNanos = scan == null ? EMPTY_READ_NANOS : 0;
             lastFailure = null;
         } catch (IOException | ApiException | MalformedMessageException e) {

@@ -40,6 +40,8 @@ final class QueueReader {
     /// Wanted records that are closer together are read at once.
     private static final int NEAR_OFFSETS = 64;
 
+    private static final int RESCAN_RECORDS = 8_192;
+
     // What one background task prefetches.
     private static final int PREFETCH_RECORDS = 2_048;
     private static final int PREFETCH_BYTES = 256 << 10;
@@ -64,11 +66,21 @@ final class QueueReader {
     private final Partition partition;
     private final MemorySource buffers;
     private final ShareCounters counters;
+    private final boolean onlyAsLeader;
 
     /// Of the last scan.
     private volatile int averageRecordBytes = 1 << 10;
 
-    QueueReader(Partition partition, MemorySource buffers, ShareCounters counters) {
+    static QueueReader ofLeader(Partition partition, MemorySource buffers, ShareCounters counters) {
+        return new QueueReader(partition, buffers, counters, true);
+    }
+
+    static QueueReader ofFollower(Partition partition, MemorySource buffers, ShareCounters counters) {
+        return new QueueReader(partition, buffers, counters, false);
+    }
+
+    private QueueReader(Partition partition, MemorySource buffers, ShareCounters counters, boolean onlyAsLeader) {
+        this.onlyAsLeader = onlyAsLeader;
         this.partition = partition;
         this.buffers = buffers;
         this.counters = counters;
@@ -78,9 +90,26 @@ final class QueueReader {
         return new BatchReader(partition.log().recordMemory().decompression());
     }
 
+    long readableEnd(FetchIsolation isolation) {
+        return isolation == FetchIsolation.LAST_STABLE_OFFSET
+                ? partition.lastStableOffset()
+                : partition.highWatermark();
+    }
+
     /// @param most records in the result
     /// @return null if the log has nothing at `from` now
-    RecordFacts.@Nullable Scan scan(
+    RecordFacts.@Nullable Scan scan(long from, long end, int most, FetchIsolation isolation, FactsReader facts)
+            throws IOException {
+        return scan(from, end, most, isolation, facts, false);
+    }
+
+    /// A scan for delayed records alone.
+    RecordFacts.@Nullable Scan rescan(long from, long end, FetchIsolation isolation, FactsReader facts)
+            throws IOException {
+        return scan(from, end, RESCAN_RECORDS, isolation, facts, true);
+    }
+
+    private RecordFacts.@Nullable Scan scan(
             long from, long end, int most, FetchIsolation isolation, FactsReader facts, boolean onlyDelayed)
             throws IOException {
         FetchedRecords read =
@@ -299,7 +328,7 @@ final class QueueReader {
 
     /// @return null if the records are deleted, not committed yet, or being downloaded
     private @Nullable FetchedRecords read(long offset, int maxBytes, FetchIsolation isolation) throws IOException {
-        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, true);
+        PartitionRead read = partition.read(offset, maxBytes, true, isolation, -1, -1, onlyAsLeader);
         if (read instanceof PartitionRead.Failed failed) {
             throw new ApiException(failed.error(), "the log cannot be read: " + failed.error());
         }

@@ -59,12 +59,18 @@ final class QueueRecords implements RecordLedger {
     private long logStart;
     private boolean hasProgress;
 
-    QueueRecords(QueueSettings settings, QueuePartition.Services services, Loaded loaded, long nowNanos) {
+    /// @param known the delayed records of the loaded state, from a [QueueStandby]; null if they are to be read
+    QueueRecords(
+            QueueSettings settings,
+            QueuePartition.Services services,
+            Loaded loaded,
+            @Nullable DelayedRecords known,
+            long nowNanos) {
         this.settings = settings;
         this.services = services;
         this.changes = new QueueChanges(loaded.state().dead(), loaded.state().expired());
         this.endings = new QueueEndings(window, settings, services.counters(), nowNanos);
-        this.intake = new QueueIntake(settings, services, loaded, window, this::enter);
+        this.intake = new QueueIntake(settings, services, loaded, known, window, this::enter);
         this.snapshots = new QueueSnapshots(loaded, window, intake, changes);
     }
 

@@ -21,6 +21,11 @@ public final class ShareCounters {
     private final LongAdder filtered = new LongAdder();
     private final LongAdder deleted = new LongAdder();
     private final LongAdder readFailures = new LongAdder();
+    private final LongAdder takeovers = new LongAdder();
+
+    void tookOver() {
+        takeovers.increment();
+    }
 
     void expired(long records) {
         expired.add(records);
@@ -125,6 +130,11 @@ public final class ShareCounters {
     /// Unfinished records that a work queue had read, and that retention or compaction deleted.
     public long deleted() {
         return deleted.sum();
+    }
+
+    /// Work queues that this node began to lead with the delayed records that it had kept as a follower.
+    public long takeovers() {
+        return takeovers.sum();
     }
 
     /// Failed attempts of work queues to read their next records.

@@ -1,5 +1,6 @@
 package io.moldau.broker.share;
 
+import io.moldau.broker.replica.FetchIsolation;
 import java.time.Duration;
 
 /// What a share group's settings come to now. Any thread.
@@ -29,6 +30,10 @@ public interface ShareGroupSettings {
 
     /// `share.isolation.level`
     boolean isReadCommitted(String groupId);
+
+    default FetchIsolation isolation(String groupId) {
+        return isReadCommitted(groupId) ? FetchIsolation.LAST_STABLE_OFFSET : FetchIsolation.HIGH_WATERMARK;
+    }
 
     /// `share.renew.acknowledge.enable`
     boolean isRenewAllowed(String groupId);

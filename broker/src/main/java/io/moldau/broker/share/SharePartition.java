@@ -106,6 +106,7 @@ public final class SharePartition implements PartitionWatcher {
     private final int leaderEpoch;
     private final Services services;
     private final StoredState stored;
+    private final QueueStandbys standbys;
     private final Consumer<SharePartition> whenOver;
 
     // Guarded by this.
@@ -149,12 +150,18 @@ public final class SharePartition implements PartitionWatcher {
     /// Written under the monitor.
     private volatile PartitionWatcher[] watchers = NONE;
 
-    SharePartition(Key key, Partition partition, Services services, Consumer<SharePartition> whenOver) {
+    SharePartition(
+            Key key,
+            Partition partition,
+            Services services,
+            QueueStandbys standbys,
+            Consumer<SharePartition> whenOver) {
         this.key = key;
         this.partition = partition;
         this.leaderEpoch = partition.leaderEpoch();
         this.services = services;
         this.stored = new StoredState(services.state(), key, leaderEpoch);
+        this.standbys = standbys;
         this.whenOver = whenOver;
     }
 
@@ -319,6 +326,10 @@ public final class SharePartition implements PartitionWatcher {
 
     private void loaded(StoredState.Loaded state) {
         switch (state) {
+            // A standby may have many records to catch up with.
+            case StoredState.Loaded.Found found
+            when found.startOffset() >= 0 && found.queue().delays() != null ->
+                services.background().execute(() -> begin(found, found.startOffset()));
             case StoredState.Loaded.Found found when found.startOffset() >= 0 -> begin(found, found.startOffset());
             // A look for a time may read the disk.
             case StoredState.Loaded.Found found -> services.background().execute(() -> beginAnew(found));
@@ -374,9 +385,15 @@ public final class SharePartition implements PartitionWatcher {
                 .queue(key.groupId(), partition.topicPartition().topic());
         long logStart = partition.logStartOffset();
         long logEnd = partition.logEndOffset();
+        long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));
+        var loaded = new QueueRecords.Loaded(start, found.runs(), found.queue(), logEnd);
+        DelayedRecords known = standbys.takeOver(key, partition, wanted, loaded);
         long now = services.time().nanoseconds();
         synchronized (this) {
             if (over) {
+                if (known != null) {
+                    known.close();
+                }
                 return;
             }
             if (wanted.isPlain() && found.queue().delays() == null) {
@@ -384,9 +401,7 @@ public final class SharePartition implements PartitionWatcher {
                 plain.lockExhausted(deliveryLimit, new Lock(NOBODY, now));
                 records = plain;
             } else {
-                long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));
-                var loaded = new QueueRecords.Loaded(start, found.runs(), found.queue(), logEnd);
-                var queued = new QueueRecords(wanted, services.queues(), loaded, now);
+                var queued = new QueueRecords(wanted, services.queues(), loaded, known, now);
                 records = queued;
                 queue = new QueuePartition(this, services, wanted, queued);
             }

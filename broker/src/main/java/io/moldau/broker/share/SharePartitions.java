@@ -9,19 +9,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The partitions this node leads, as share groups consume them. There is one [SharePartition] for each group and
 /// partition that a session is interested in. Any thread.
 public final class SharePartitions implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharePartitions.class);
 
     private static final long INSPECTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int INSPECTION_LOOKS = 150;
 
     private final SharePartition.Services services;
     private final ConcurrentHashMap<SharePartition.Key, SharePartition> all = new ConcurrentHashMap<>();
+    private final QueueStandbys standbys;
 
     public SharePartitions(SharePartition.Services services) {
         this.services = services;
+        this.standbys = new QueueStandbys(services);
+    }
+
+    private static SharePartition.Key key(String groupId, Partition partition) {
+        return new SharePartition.Key(
+                groupId, partition.topicId(), partition.topicPartition().partition());
     }
 
     /// One more session of the group is interested in the partition, until [SharePartition#leave].
@@ -29,11 +40,10 @@ public final class SharePartitions implements AutoCloseable {
     /// @return null if this node does not lead it any more
     @Nullable
     SharePartition enter(String groupId, Partition partition) {
-        var key = new SharePartition.Key(
-                groupId, partition.topicId(), partition.topicPartition().partition());
+        var key = key(groupId, partition);
         while (partition.isLeader()) {
             SharePartition found = all.computeIfAbsent(
-                    key, it -> new SharePartition(it, partition, services, over -> all.remove(it, over)));
+                    key, it -> new SharePartition(it, partition, services, standbys, over -> all.remove(it, over)));
             if (found.enter()) {
                 return found;
             }
@@ -89,6 +99,33 @@ public final class SharePartitions implements AutoCloseable {
         }
     }
 
+    /// Whether records of the topic can be delayed for the group, so that it may need a standby.
+    public boolean hasDelays(String groupId, String topic) {
+        return services.settings().queue(groupId, topic).headers();
+    }
+
+    /// Keeps the group's delayed records in a partition that this node follows, for half a minute. If it becomes the
+    /// leader meanwhile, it loads the group's state before the first consumer has found it.
+    public void standBy(String groupId, Partition partition) {
+        if (partition.isLeader()
+                || !hasDelays(groupId, partition.topicPartition().topic())) {
+            return;
+        }
+        var key = key(groupId, partition);
+        standbys.keep(key, partition, () -> {
+            var _ = inspect(groupId, partition).whenComplete((_, failure) -> {
+                if (failure != null) {
+                    LOG.debug("A standby's work queue is loaded by its next fetch key={}", key, failure);
+                }
+            });
+        });
+    }
+
+    /// The delayed records that this node keeps for partitions that it follows.
+    public long standbyRecords() {
+        return standbys.records();
+    }
+
     /// Of no more than so many of the work queues that are loaded.
     public List<QueueFigures> queueFigures(int most) {
         return all.values().stream()
@@ -118,6 +155,7 @@ public final class SharePartitions implements AutoCloseable {
 
     @Override
     public void close() {
+        standbys.close();
         List.copyOf(all.values()).forEach(SharePartition::end);
     }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// A work queue on a log of facts, with the coordinator's state beside it.
@@ -52,10 +53,14 @@ class QueueRecordsTest {
     }
 
     private QueueRecords load(QueueSettings settings) throws IOException {
+        return load(settings, null);
+    }
+
+    private QueueRecords load(QueueSettings settings, @Nullable DelayedRecords known) throws IOException {
         var services = new QueuePartition.Services(windows, waiting, new HeapMemory(), new Random(1), counters);
         var loaded = new QueueRecords.Loaded(
                 stored.startOffset(), List.copyOf(storedRuns.values()), QueueState.decode(stored.queue()), log.size());
-        return new QueueRecords(settings, services, loaded, now().nanos());
+        return new QueueRecords(settings, services, loaded, known, now().nanos());
     }
 
     private void store(QueueRecords queue, Verdict.Accepted change) {
@@ -136,6 +141,113 @@ class QueueRecordsTest {
         assertThat(waiting.evictions()).isPositive();
         queue.close();
         assertThat(waiting.used() + windows.used()).isZero();
+    }
+
+    @Seeds
+    void everyRecordIsAcceptedOnceAndNoneEarlyWhenStandbysTakeOver(long seed) throws IOException {
+        var random = new Random(seed);
+        var followerMemory =
+                new MemoryShare(MemoryUse.DELAYED_RECORDS, (seed % 2 == 0 ? 4L : 100L) * DueIndex.CHUNK_BYTES);
+        var accepted = new HashSet<Long>();
+        QueueRecords queue = load(DELAYS);
+        DelayedRecords standby = null;
+        int takeovers = 0;
+        for (int step = 0; step < 300 || (step < 2_000 && accepted.size() < log.size()); step++) {
+            nowMs += random.nextInt(60);
+            for (int i = 0; i < 30 && step < 300; i++) {
+                // Some are due before the cursor.
+                append(
+                        0,
+                        random.nextInt(5) == 0 ? -1 : Math.max(0, nowMs - 500 + random.nextInt(5_000)),
+                        RecordFacts.NEVER);
+            }
+            List<Long> offsets = fetch(queue);
+            assertThat(offsets).allMatch(it -> log.get(it.intValue()).dueMs() <= nowMs && !accepted.contains(it));
+            List<Long> done =
+                    offsets.stream().filter(_ -> random.nextInt(50) > 0).toList();
+            acknowledge(queue, done, Acknowledgement.ACCEPT);
+            accepted.addAll(done);
+            var _ = queue.release("m", UNLOCK, now().nanos());
+
+            if (random.nextInt(3) == 0) {
+                standby = refresh(standby, followerMemory, random.nextInt(2_000));
+            }
+            if (random.nextInt(20) == 0) {
+                standby = follow(standby, log.size());
+                takeovers += standby == null ? 0 : 1;
+                queue.close();
+                queue = load(DELAYS, standby);
+                standby = null;
+            }
+        }
+        assertThat(accepted).hasSize(log.size());
+        assertThat(takeovers).isPositive();
+    }
+
+    /// @return null if the standby cannot follow the stored state
+    private @Nullable DelayedRecords follow(@Nullable DelayedRecords standby, long logEnd) throws IOException {
+        QueueState.Delays state = QueueState.decode(stored.queue()).delays();
+        if (standby != null && (state == null || !standby.follow(state, stored.startOffset(), logEnd))) {
+            standby.close();
+            return null;
+        }
+        return standby;
+    }
+
+    /// As a follower does, which reads so many offsets at most.
+    private @Nullable DelayedRecords refresh(@Nullable DelayedRecords before, MemoryShare memory, int offsets)
+            throws IOException {
+        QueueState.Delays state = QueueState.decode(stored.queue()).delays();
+        DelayedRecords standby = follow(before, Long.MAX_VALUE);
+        if (standby == null && state != null) {
+            standby = new DelayedRecords(state, stored.startOffset(), Long.MAX_VALUE, memory);
+            standby.setStandby(true);
+        }
+        if (standby != null && standby.isRescanning()) {
+            long from = standby.rescanPosition();
+            standby.rescanned(scan(from, Math.min(standby.rescanEnd(), from + offsets), true));
+        }
+        return standby;
+    }
+
+    @Test
+    void afterATakeoverNothingIsReadAgain() throws IOException {
+        for (int i = 0; i < 5_000; i++) {
+            append(0, 5_000 - i, RecordFacts.NEVER);
+        }
+        QueueRecords queue = load(DELAYS);
+        assertThat(drain(queue)).isEmpty();
+        nowMs = 1;
+        assertThat(drain(queue)).containsExactly(4_999L);
+        DelayedRecords standby = refresh(null, waiting, 5_000);
+        nowMs = 3;
+        assertThat(fetch(queue)).containsExactly(4_997L, 4_998L);
+        acknowledge(queue, List.of(4_997L), Acknowledgement.ACCEPT);
+
+        nowMs = 4;
+        QueueRecords next = load(DELAYS, follow(standby, log.size()));
+        assertThat(next.intake().rescan()).isNull();
+        assertThat(fetch(next)).containsExactly(4_996L, 4_998L);
+    }
+
+    @Test
+    void aStandbyDoesNotFollowAStateThatNeedsWhatItHasDropped() {
+        var open = new TreeMap<>(Map.of(20L, 1));
+        var state = new QueueState.Delays(0, 100, 10, 500, 7, new TreeMap<>());
+        for (int i = 0; i < 100; i++) {
+            append(0, i * 10, RecordFacts.NEVER);
+        }
+        for (var later : List.of(
+                new QueueState.Delays(5, 100, 10, 500, 7, new TreeMap<>()),
+                new QueueState.Delays(0, 99, 10, 500, 7, new TreeMap<>()),
+                new QueueState.Delays(0, 100, 9, 500, 7, new TreeMap<>()),
+                new QueueState.Delays(0, 100, 10, 499, 7, new TreeMap<>()),
+                new QueueState.Delays(0, 100, 10, 500, 7, open),
+                state)) {
+            var standby = new DelayedRecords(state, 0, 100, waiting);
+            standby.rescanned(scan(10, 100, true));
+            assertThat(standby.follow(later, 0, 100)).as("%s", later).isEqualTo(later.equals(state));
+        }
     }
 
     @Test

@@ -315,9 +315,7 @@ final class PendingShareFetch implements PartitionWatcher {
     }
 
     private FetchIsolation isolation() {
-        return services.settings().isReadCommitted(session.key().groupId())
-                ? FetchIsolation.LAST_STABLE_OFFSET
-                : FetchIsolation.HIGH_WATERMARK;
+        return services.settings().isolation(session.key().groupId());
     }
 
     private long readableEnd(Partition partition) {

@@ -2,6 +2,8 @@ package io.moldau.broker.component.share;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.peer.BrokerLinks;
+import io.moldau.broker.replica.HostedPartition;
+import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.share.QueueFigures;
 import io.moldau.broker.share.SharePartitions;
@@ -38,6 +40,9 @@ public record QueueInspector(PartitionRegistry partitions, SharePartitions share
         for (Target target : targets.stream().distinct().toList()) {
             var partition = new TopicPartition(target.getTopic(), target.getPartition());
             var registration = partitions.registration(partition);
+            if (!forward) {
+                standBy(target);
+            }
             if (!forward || registration == null || registration.leader() == partitions.localId()) {
                 results.put(target, local(target.getGroupId(), partition));
             } else if (registration.leader() < 0) {
@@ -63,6 +68,40 @@ public record QueueInspector(PartitionRegistry partitions, SharePartitions share
                 targets.stream().map(results::get).toList();
         return CompletableFuture.allOf(ordered.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> ordered.stream().map(CompletableFuture::join).toList());
+    }
+
+    /// Has the follower that would be elected next keep the delayed records of each target. That is what a follower
+    /// does on a forwarded request, to which it responds with an error.
+    public void renewStandbys(List<Target> targets) {
+        Map<Integer, List<Target>> bySuccessor = new TreeMap<>();
+        for (Target target : targets) {
+            var registration = partitions.registration(new TopicPartition(target.getTopic(), target.getPartition()));
+            if (registration != null && shares.hasDelays(target.getGroupId(), target.getTopic())) {
+                registration.replicas().stream()
+                        .filter(id -> id != registration.leader()
+                                && registration.isr().contains(id))
+                        .findFirst()
+                        .ifPresent(id -> bySuccessor
+                                .computeIfAbsent(id, _ -> new ArrayList<>())
+                                .add(target));
+            }
+        }
+        bySuccessor.forEach((successor, followed) -> {
+            if (successor == partitions.localId()) {
+                followed.forEach(this::standBy);
+                return;
+            }
+            for (QueueStatusRequest request : QueueCalls.requests(followed, true)) {
+                var _ = send(successor, request);
+            }
+        });
+    }
+
+    private void standBy(Target target) {
+        if (partitions.get(new TopicPartition(target.getTopic(), target.getPartition()))
+                instanceof HostedPartition.Online(Partition partition)) {
+            shares.standBy(target.getGroupId(), partition);
+        }
     }
 
     private CompletableFuture<Result> local(String groupId, TopicPartition partition) {

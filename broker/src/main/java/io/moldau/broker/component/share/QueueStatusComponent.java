@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves the figures of share groups, and regularly requests those of the work queues whose state this node
-/// coordinates. That keeps them loaded at their leaders, so expiry and metrics continue without consumers.
+/// coordinates. That keeps them loaded at their leaders, so expiry and metrics continue without consumers, and their
+/// delayed records at a follower.
 public final class QueueStatusComponent implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(QueueStatusComponent.class);
 
@@ -69,7 +70,7 @@ public final class QueueStatusComponent implements Component {
         }
         var queues = new CompletableFuture<List<SharePartitionKey>>();
         coordinator.queues(queues::complete);
-        var _ = queues.thenComposeAsync(keys -> idle.inspect(targets(keys), true), node.background())
+        var _ = queues.thenComposeAsync(keys -> load(targets(keys)), node.background())
                 .whenComplete((results, failure) -> {
                     inRound.set(false);
                     if (failure != null) {
@@ -78,6 +79,11 @@ public final class QueueStatusComponent implements Component {
                         logErrors(results);
                     }
                 });
+    }
+
+    private CompletableFuture<List<Result>> load(List<Target> targets) {
+        idle.renewStandbys(targets);
+        return idle.inspect(targets, true);
     }
 
     /// Without those of deleted topics.

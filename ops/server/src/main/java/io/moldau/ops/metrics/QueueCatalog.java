@@ -43,9 +43,25 @@ final class QueueCatalog {
             "Unfinished records that a work queue had read, and that retention or compaction deleted.");
     static final MetricDefinition READ_FAILURES =
             counter("moldau_share_read_failures_total", "Failed attempts of work queues to read their next records.");
+    static final MetricDefinition STANDBY = gauge(
+            "moldau_share_standby_records",
+            "Delayed records whose due times this node keeps for partitions that it follows and would lead next.");
+    static final MetricDefinition TAKEOVERS = counter(
+            "moldau_share_standby_takeovers_total",
+            "Work queues that this node began to lead without reading their delayed records again.");
 
-    static final Area AREA =
-            Area.of("Work queues", RECORDS, DEAD, EXPIRED, OLDEST, ALL_EXPIRED, FILTERED, DELETED, READ_FAILURES);
+    static final Area AREA = Area.of(
+            "Work queues",
+            RECORDS,
+            DEAD,
+            EXPIRED,
+            OLDEST,
+            ALL_EXPIRED,
+            FILTERED,
+            DELETED,
+            READ_FAILURES,
+            STANDBY,
+            TAKEOVERS);
 
     private QueueCatalog() {}
 }
