@@ -30,6 +30,10 @@ final class DelayRun {
     private static final int LEAD_MS = 1_000 * Integer.getInteger("moldau.queue.lead.seconds", 30);
 
     private static final int KILLS = Integer.getInteger("moldau.queue.kills", 1);
+
+    /// The client's default. It doubles its wait for a new leader up to this.
+    private static final int RETRY_MAX_MS = Integer.getInteger("moldau.queue.retry.backoff.max.ms", 1_000);
+
     private static final int WARM_UP = RECORDS / 20;
     private static final int SLICES = 12;
 
@@ -116,7 +120,7 @@ final class DelayRun {
     }
 
     private void consume(BooleanSupplier running) {
-        try (var consumer = queues.consumer(QUEUE, Map.of())) {
+        try (var consumer = queues.consumer(QUEUE, Map.of("retry.backoff.max.ms", RETRY_MAX_MS))) {
             while (running.getAsBoolean()) {
                 var records = consumer.poll(Duration.ofMillis(100));
                 long nowMs = System.currentTimeMillis();
