@@ -171,6 +171,7 @@ final class QueueChecker {
             }
             (rejected.get(offset) ? records.confirmedRejected : records.confirmedAccepted).set(offset);
         });
+        records.confirmedUpTo(offsets.length() - 1, clocks.nowMs());
     }
 
     /// A work queue sends only the records that it delivers.
@@ -240,8 +241,12 @@ final class QueueChecker {
                     && dueMs
                             <= Math.min(records.timestampMs(second), clocks.earliestSince(records.committedMs(second)));
         }
-        // A leader releases due records while it is still reading a backlog, in which one may be due earlier.
-        return first < second && dueMs <= dueMs(records, second);
+        if (first < second) {
+            return dueMs <= dueMs(records, second);
+        }
+        // To be in the log is not enough: a leader releases due records while it is still reading a backlog.
+        long readMs = records.readMs(first);
+        return dueMs < dueMs(records, second) && readMs >= 0 && clocks.latestUntil(readMs) < dueMs(records, second);
     }
 
     private boolean mayHaveEnded(QueueHistory records, int offset) {

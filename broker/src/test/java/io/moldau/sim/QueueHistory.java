@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// What is known of the records of one partition in a work queue, by offset.
 final class QueueHistory {
@@ -25,6 +26,9 @@ final class QueueHistory {
     final BitSet rejected = new BitSet();
     final BitSet confirmedAccepted = new BitSet();
     final BitSet confirmedRejected = new BitSet();
+
+    /// When an acknowledgement first confirmed an offset that was higher than all before.
+    private final TreeMap<Integer, Long> confirmedMs = new TreeMap<>();
 
     private final History history;
     private final Map<Position, Long> timestamps = new HashMap<>();
@@ -59,6 +63,18 @@ final class QueueHistory {
 
     long committedMs(int offset) {
         return committedMs.get(offset);
+    }
+
+    void confirmedUpTo(int offset, long nowMs) {
+        if (confirmedMs.ceilingKey(offset) == null) {
+            confirmedMs.put(offset, nowMs);
+        }
+    }
+
+    /// From when on every leader knows the record, because the stored state has it as read; -1 if that is not certain.
+    long readMs(int offset) {
+        var confirmed = confirmedMs.ceilingEntry(offset);
+        return confirmed == null ? -1 : confirmed.getValue();
     }
 
     void addLetter(int offset, Cause cause) {

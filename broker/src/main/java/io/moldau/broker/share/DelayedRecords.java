@@ -235,9 +235,11 @@ final class DelayedRecords {
         return taken;
     }
 
-    /// The order within a key is not stored, but only the first of a key is ever delivered.
+    /// The order within a key is not stored, but only the first of a key is ever delivered. A record that
+    /// leaves now is behind the cursor, and so behind all that had left.
     private boolean precedes(Reopened one, RecordFacts other) {
         return one.deliveries() > 0
+                || governs(other)
                 || other.offset() >= storedEnd
                 || (one.facts().offset() < other.offset() && one.facts().dueMs() <= other.timestampMs());
     }
