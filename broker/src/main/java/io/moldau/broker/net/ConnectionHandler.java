@@ -433,7 +433,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                     return;
                 }
                 case FRAME -> {
-                    if (mustPause()) {
+                    if (mustPause() || mustWaitForTurn()) {
                         pause();
                         return;
                     }
@@ -494,6 +494,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             refuse(refusal.cause(), refusal.reason());
         }
         return true;
+    }
+
+    /// A response that names leaders or coordinators would go stale behind a waiting request, and a produce waits
+    /// longest just when a broker has died. librdkafka then returns to the dead broker, and 2.0 can stay there.
+    private boolean mustWaitForTurn() {
+        if (sequencer.open() == 0) {
+            return false;
+        }
+        short key = frames.apiKey();
+        return key == ApiKey.METADATA.id() || key == ApiKey.FIND_COORDINATOR.id();
     }
 
     private boolean mustPause() {

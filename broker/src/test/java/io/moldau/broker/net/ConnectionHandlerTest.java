@@ -18,8 +18,12 @@ import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.DescribeGroupsRequestData;
 import io.moldau.wire.message.DescribeGroupsResponseData;
+import io.moldau.wire.message.FindCoordinatorRequestData;
+import io.moldau.wire.message.FindCoordinatorResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
 import io.moldau.wire.message.HeartbeatResponseData;
+import io.moldau.wire.message.MetadataRequestData;
+import io.moldau.wire.message.MetadataResponseData;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
@@ -110,6 +114,14 @@ class ConnectionHandlerTest {
                     } else {
                         waiting.add(context);
                     }
+                })
+                .on(ApiKey.METADATA, MetadataRequestData.class, (context, _) -> {
+                    served.add("metadata");
+                    context.respond(new MetadataResponseData());
+                })
+                .on(ApiKey.FIND_COORDINATOR, FindCoordinatorRequestData.class, (context, _) -> {
+                    served.add("coordinator");
+                    context.respond(new FindCoordinatorResponseData());
                 })
                 .on(ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, (context, request) -> {
                     served.add(request.groups().size() + " groups");
@@ -448,6 +460,28 @@ class ConnectionHandlerTest {
         }
         assertThat(network.clients.decoded().used()).isZero();
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void leadersAndCoordinatorsAreLookedUpOnlyWhenTheResponseCanBeSent() {
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        channel.writeInbound(Unpooled.wrappedBuffer(join(
+                heartbeat(0, "first"),
+                Frames.request(ApiKey.METADATA, V4, 1, new MetadataRequestData()),
+                heartbeat(2, "second"),
+                Frames.request(ApiKey.FIND_COORDINATOR, V4, 3, new FindCoordinatorRequestData()))));
+        assertThat(served).containsExactly("first");
+
+        waiting.getFirst().respond(new HeartbeatResponseData());
+        channel.runPendingTasks();
+        assertThat(served).containsExactly("first", "metadata", "second");
+
+        waiting.getLast().respond(new HeartbeatResponseData());
+        channel.runPendingTasks();
+        assertThat(served).containsExactly("first", "metadata", "second", "coordinator");
+        assertThat(channel.config().isAutoRead()).isTrue();
+        channel.finishAndReleaseAll();
     }
 
     @Test
