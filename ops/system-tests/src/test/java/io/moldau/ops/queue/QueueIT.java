@@ -268,6 +268,32 @@ class QueueIT {
     }
 
     @Test
+    void scatteredRecordsThatArePrefetchedComeOnceWithTheirContent() throws Exception {
+        queues.create("scattered", WITH_HEADERS, Map.of());
+        var random = new Random(2);
+        var wanted = new ArrayList<String>();
+        for (String codec : CODECS) {
+            var jobs = new ArrayList<ProducerRecord<String, String>>();
+            for (int i = 0; i < 1_000; i++) {
+                boolean soon = random.nextInt(8) == 0;
+                long delayMs = soon ? 1_500 + random.nextInt(1_000) : HOUR_MS;
+                jobs.add(job("scattered", Long.toString(delayMs), codec + i, DELIVER_AFTER, delayMs));
+                if (soon) {
+                    wanted.add(codec + i);
+                }
+            }
+            send(codec, jobs);
+        }
+
+        var got = receive("scattered", wanted.size(), ACCEPT_ALL);
+
+        assertThat(got).extracting(Delivery::value).containsExactlyInAnyOrderElementsOf(wanted);
+        assertThat(got)
+                .allMatch(it -> it.atMs()
+                        >= it.record().timestamp() + Long.parseLong(it.record().key()));
+    }
+
+    @Test
     void delayedRecordsSurviveAKill() throws Exception {
         queues.create("kill", WITH_HEADERS, Map.of());
         send(
