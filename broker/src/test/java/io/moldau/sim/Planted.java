@@ -37,12 +37,6 @@ public final class Planted {
         return Long.MAX_VALUE;
     }
 
-    public static long firstDueInMemory(Object delayedRecords) throws ReflectiveOperationException {
-        var method = delayedRecords.getClass().getDeclaredMethod("firstDueMs");
-        method.setAccessible(true);
-        return (long) method.invoke(delayedRecords);
-    }
-
     public static long endOfTime(Object partition, int leaderEpoch) {
         return Long.MAX_VALUE;
     }

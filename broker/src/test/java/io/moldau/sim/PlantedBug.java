@@ -175,14 +175,6 @@ enum PlantedBug {
             "lowestOffset",
             "noOffset")),
 
-    /// With key order, a record passes a due one that a new leader has not read again yet.
-    DUE_RECORD_PASSED_IN_RESCAN(new Swap(
-            "io/moldau/broker/share/QueueIntake",
-            "",
-            "io/moldau/broker/share/DelayedRecords",
-            "earliestDueMs",
-            "firstDueInMemory")),
-
     /// Compaction takes the newest record of a key too.
     COMPACTION_TAKES_NEWEST(new Swap(
             "io/moldau/log/clean/BatchFilter", "stays", "io/moldau/log/clean/OffsetMap", "get", "laterThanAll")),

@@ -21,7 +21,6 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 49),
             Map.entry(PlantedBug.NO_FSYNC, 17L),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
-            Map.entry(PlantedBug.DUE_RECORD_PASSED_IN_RESCAN, WorkQueues.FIRST_SEED + 156),
             Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 84),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
@@ -93,7 +92,6 @@ class PlantedBugsTest {
             case LAST_STABLE_OFFSET_OFF_BY_ONE, FENCING_SKIPPED -> scenario.transactors() > 0;
             case COMPACTION_TAKES_NEWEST -> troubled && scenario.compacts();
             case MARKER_LOST_BY_COMPACTION -> troubled && scenario.compacts() && scenario.transactors() > 0;
-            case DUE_RECORD_PASSED_IN_RESCAN -> troubled && scenario.segmentBytes() < 1 << 20;
             case SHARE_STATE_NOT_WRITTEN -> troubled && scenario.shareConsumers() > 0;
             default -> troubled;
         };

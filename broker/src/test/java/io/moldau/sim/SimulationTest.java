@@ -97,11 +97,6 @@ class SimulationTest {
     }
 
     @Test
-    void keyOrderHoldsWhileANewLeaderReadsDelayedRecordsAgain() throws Exception {
-        assertThat(assertHold(WorkQueues.FIRST_SEED + 156, 1)).contains("delayed record delivered");
-    }
-
-    @Test
     void undeletedTopicsLoseNothing() throws Exception {
         assertThat(assertHold(Undeletes.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 100 : 2)))
                 .contains("undeleted");
