@@ -68,7 +68,7 @@ final class QueueReader {
     private final ShareCounters counters;
     private final boolean onlyAsLeader;
 
-    /// Of the last scan.
+    /// Of the last scan or prefetch.
     private volatile int averageRecordBytes = 1 << 10;
 
     static QueueReader ofLeader(Partition partition, MemorySource buffers, ShareCounters counters) {
@@ -253,6 +253,8 @@ final class QueueReader {
                     .filter(i -> !read.missing().get(i))
                     .mapToLong(i -> offsets[from + i])
                     .toArray();
+            // A leader that was a standby may never have scanned.
+            averageRecordBytes = size / found.length;
             return new Prefetched(new PrefetchedBatches(bytes, found), read.handled());
         } finally {
             FileReads.release(read.records());
