@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -35,7 +36,7 @@ final class OrderRun {
 
     private final Queues queues;
     private final String name;
-    private final int perKey;
+    private final int size;
     private final Trouble trouble;
     private final AtomicInteger crashes = new AtomicInteger();
     private final List<String> violations = new ArrayList<>();
@@ -44,6 +45,8 @@ final class OrderRun {
     private final int[] delivered = new int[KEYS];
 
     private final int[] processed = new int[KEYS];
+    private final int[] written = new int[KEYS];
+
     private int done;
     private int repeated;
     private long firstNanos;
@@ -52,7 +55,7 @@ final class OrderRun {
     OrderRun(Queues queues, String name, int records, Trouble trouble) {
         this.queues = queues;
         this.name = name;
-        this.perKey = records / KEYS;
+        this.size = records;
         this.trouble = trouble;
         Arrays.fill(delivered, -1);
         Arrays.fill(processed, -1);
@@ -69,8 +72,11 @@ final class OrderRun {
                         "share.delivery.count.limit", "10",
                         "share.record.lock.duration.ms", Long.toString(LOCK.toMillis())));
         try (var producer = queues.producer(Map.of())) {
-            for (int i = 0; i < perKey * KEYS; i++) {
-                var _ = producer.send(Queues.job(name, Integer.toString(i % KEYS), Integer.toString(i / KEYS)));
+            // Keys in turn would let every delivery be one range of offsets, which no real load does.
+            var random = new Random(25);
+            for (int i = 0; i < size; i++) {
+                int key = random.nextInt(KEYS);
+                var _ = producer.send(Queues.job(name, Integer.toString(key), Integer.toString(written[key]++)));
             }
         }
         try (var _ = new Workers(CONSUMERS, this::consume)) {
@@ -94,7 +100,7 @@ final class OrderRun {
         while (running.getAsBoolean()) {
             var records = consumer.poll(Duration.ofMillis(100));
             // About 30 crashes in a run.
-            boolean crash = trouble == Trouble.CRASHES && random.nextInt(perKey * KEYS) < 30 * records.count();
+            boolean crash = trouble == Trouble.CRASHES && random.nextInt(size) < 30 * records.count();
             for (var record : records) {
                 boolean fails = trouble == Trouble.POISON && Integer.parseInt(record.key()) == POISONED_KEY;
                 check(record, !crash && !fails);
@@ -132,8 +138,8 @@ final class OrderRun {
 
     private synchronized boolean isDone() {
         return !violations.isEmpty()
-                || (done == perKey * (KEYS - 1)
-                        && (trouble == Trouble.POISON || processed[POISONED_KEY] == perKey - 1));
+                || (done == size - written[POISONED_KEY]
+                        && (trouble == Trouble.POISON || processed[POISONED_KEY] == written[POISONED_KEY] - 1));
     }
 
     @Override

@@ -11,8 +11,12 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.queue.OrderRun.Trouble;
 import io.moldau.testing.LongForm;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QueueBenchmarkIT {
 
     private static final int ORDERED = Integer.getInteger("moldau.queue.ordered", 300_000);
-    private static final int PAIRS = Integer.getInteger("moldau.queue.pairs", 3);
+    private static final int PAIRS = Integer.getInteger("moldau.queue.pairs", 9);
 
     @TempDir
     private Path folder;
@@ -46,13 +50,23 @@ class QueueBenchmarkIT {
                 var queues = new Queues(node.bootstrap())) {
             var crashing = new OrderRun(queues, "crashing", ORDERED, Trouble.CRASHES);
             print("order: %.0f records/s with %s", crashing.run(), crashing);
-            for (int pair = 0; pair < PAIRS; pair++) {
-                double healthy = new OrderRun(queues, "healthy-" + pair, ORDERED, Trouble.NONE).run();
-                double poisoned = new OrderRun(queues, "poisoned-" + pair, ORDERED, Trouble.POISON).run();
+            // The first pair only warms up the compilers. Who goes first alternates, as the rate still drifts.
+            var ratios = new double[PAIRS + 1];
+            for (int pair = 0; pair <= PAIRS; pair++) {
+                var rates = new EnumMap<Trouble, Double>(Trouble.class);
+                var order = List.of(Trouble.NONE, Trouble.POISON);
+                for (Trouble trouble : pair % 2 == 0 ? order : order.reversed()) {
+                    rates.put(trouble, new OrderRun(queues, trouble + "-" + pair, ORDERED, trouble).run());
+                }
+                double healthy = Objects.requireNonNull(rates.get(Trouble.NONE));
+                double poisoned = Objects.requireNonNull(rates.get(Trouble.POISON));
+                ratios[pair] = poisoned / healthy;
                 print(
                         "order: %.0f records/s, %.0f with one of %d keys poisoned, ratio %.2f",
-                        healthy, poisoned, OrderRun.KEYS, poisoned / healthy);
+                        healthy, poisoned, OrderRun.KEYS, ratios[pair]);
             }
+            Arrays.sort(ratios, 1, ratios.length);
+            print("order: median ratio %.2f, from %.2f to %.2f", ratios[1 + PAIRS / 2], ratios[1], ratios[PAIRS]);
         }
     }
 
