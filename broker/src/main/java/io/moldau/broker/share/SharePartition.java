@@ -407,9 +407,9 @@ public final class SharePartition implements PartitionWatcher {
             }
             queueSettings = wanted;
             revision = seen;
-            stored.begin(found.stateEpoch());
+            boolean truncates = stored.begin(found, logEnd);
             if (found.startOffset() != startOffset
-                    || (queue != null && found.queue().sequence() == 0)) {
+                    || (queue != null && (truncates || found.queue().sequence() == 0))) {
                 // Else the next leader would look for a beginning again, and find another one.
                 unwritten.add(new Unwritten(null, List.of(), new CompletableFuture<>()));
             }

@@ -35,15 +35,23 @@ final class StoredState {
     /// Of what was read; how often the group's offsets were set from outside.
     private volatile int stateEpoch;
 
+    /// Writes follow each other, so these need no lock.
+    private volatile QueueWriteTerms terms = QueueWriteTerms.NONE;
+
     StoredState(ShareGroupState state, SharePartition.Key key, int leaderEpoch) {
         this.state = state;
         this.key = key;
         this.leaderEpoch = leaderEpoch;
     }
 
-    /// What is written from now on goes on from a state of that epoch.
-    void begin(int epoch) {
-        stateEpoch = epoch;
+    /// What is written from now on continues that state.
+    ///
+    /// @return whether it reaches beyond the log's end, so that a work queue's next write truncates it
+    boolean begin(Loaded.Found found, long logEnd) {
+        boolean beyond = found.startOffset() > logEnd || found.runs().stream().anyMatch(run -> run.last() >= logEnd);
+        stateEpoch = found.stateEpoch();
+        terms = new QueueWriteTerms(found.queue().sequence() > 0, beyond ? logEnd : -1);
+        return beyond;
     }
 
     /// Whether nobody has reset or deleted the state of a work queue since it was loaded.
@@ -116,21 +124,26 @@ final class StoredState {
                 .setDeliveryCompleteCount(snapshot.doneAboveStart())
                 .setStateBatches(batches);
         QueueTag.put(snapshot.queue(), data::addUnknownTaggedField);
+        if (!snapshot.queue().isEmpty()) {
+            terms.put(data::addUnknownTaggedField);
+        }
         return state.write(new WriteShareGroupStateRequestData()
                         .setGroupId(key.groupId())
                         .setTopics(List.of(new WriteShareGroupStateRequestData.WriteStateData()
                                 .setTopicId(key.topicId())
                                 .setPartitions(List.of(data)))))
-                .thenApply(StoredState::written);
+                .thenApply(this::written);
     }
 
-    private static Answer written(WriteShareGroupStateResponseData response) {
+    private Answer written(WriteShareGroupStateResponseData response) {
         for (var topic : response.results()) {
             for (var it : topic.partitions()) {
                 Errors error = Errors.forCode(it.errorCode());
-                return error == Errors.NONE
-                        ? Answer.ACCEPTED
-                        : new Answer(forClient(error), reason(error, it.errorMessage()));
+                if (error != Errors.NONE) {
+                    return new Answer(forClient(error), reason(error, it.errorMessage()));
+                }
+                terms = QueueWriteTerms.CONTINUES;
+                return Answer.ACCEPTED;
             }
         }
         return new Answer(Errors.UNKNOWN_SERVER_ERROR, "the share coordinator's response has no such partition");

@@ -106,6 +106,25 @@ record ShareState(
                 said.queue().isEmpty() ? queue : said.queue());
     }
 
+    /// Without what it has of the offsets from `end` on.
+    ShareState truncatedTo(long end) {
+        return new ShareState(
+                snapshotEpoch,
+                stateEpoch,
+                leaderEpoch,
+                highestLeaderEpoch,
+                Math.min(startOffset, end),
+                0,
+                batches.stream()
+                        .filter(it -> it.first() < end)
+                        .map(it -> it.between(it.first(), Math.min(it.last(), end - 1)))
+                        .toList(),
+                createdMs,
+                writtenMs,
+                updates,
+                queue);
+    }
+
     /// As the next snapshot has it.
     ShareState rewritten(long created, long written) {
         return new ShareState(

@@ -17,6 +17,7 @@ import io.moldau.broker.coordinator.share.generated.ShareSnapshotValue;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateKey;
 import io.moldau.broker.coordinator.share.generated.ShareUpdateValue;
 import io.moldau.broker.share.QueueTag;
+import io.moldau.broker.share.QueueWriteTerms;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -165,8 +166,12 @@ final class ShareStateShard implements CoordinatorShard {
             long nowMs) {
         var api = ShareStateApi.WRITE;
         var state = states.get(key);
+        var terms = QueueWriteTerms.of(question.unknownTaggedFields());
         var refusal = refusal(key, question.leaderEpoch(), question.stateEpoch());
-        if (!refusal.isFailure()
+        if (terms.continues() && (state == null || state.queue().isEmpty())) {
+            refusal = new ApiError(
+                    Errors.FENCED_STATE_EPOCH, "The state of the work queue " + key + " was deleted or reinitialized.");
+        } else if (!refusal.isFailure()
                 && question.stateBatches().stream().anyMatch(it -> it.lastOffset() < it.firstOffset())) {
             refusal = new ApiError(Errors.INVALID_REQUEST, "A state batch ends before it begins.");
         } else if (!refusal.isFailure()
@@ -187,7 +192,11 @@ final class ShareStateShard implements CoordinatorShard {
                 question.deliveryCompleteCount(),
                 batches,
                 QueueTag.of(question.unknownTaggedFields()));
-        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), record(key, state, progress, nowMs));
+        // A request that a later one has overtaken truncates nothing.
+        var record = terms.truncatedTo() >= 0 && QueueTag.isNewer(progress.queue(), state.queue())
+                ? snapshot(key, state.truncatedTo(terms.truncatedTo()), progress, nowMs)
+                : record(key, state, progress, nowMs);
+        return answer(api, key, reply, api.result(key.partition(), ApiError.NONE), record);
     }
 
     /// Tells the state to the leader of the partition. From here on leaders of earlier epochs are fenced.
@@ -279,7 +288,11 @@ final class ShareStateShard implements CoordinatorShard {
                             StateBatch.merge(List.of(), progress.batches(), progress.startOffset()),
                             progress.queue()));
         }
-        return ShareRecords.snapshot(key, state.with(progress).rewritten(nowMs, nowMs));
+        return snapshot(key, state, said, nowMs);
+    }
+
+    private static CoordinatorRecord snapshot(SharePartitionKey key, ShareState state, Progress said, long nowMs) {
+        return ShareRecords.snapshot(key, state.with(state.of(said)).rewritten(nowMs, nowMs));
     }
 
     private static <A> CoordinatorResult answer(

@@ -19,7 +19,7 @@ record StateBatch(long first, long last, byte state, short deliveries) {
     private static final int MANY = 16;
     private static final StateBatch NOWHERE = new StateBatch(Long.MAX_VALUE, Long.MAX_VALUE, (byte) 0, (short) 0);
 
-    private StateBatch between(long from, long to) {
+    StateBatch between(long from, long to) {
         return new StateBatch(from, to, state, deliveries);
     }
 

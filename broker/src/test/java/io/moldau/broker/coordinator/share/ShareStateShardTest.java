@@ -2,10 +2,16 @@ package io.moldau.broker.coordinator.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.moldau.broker.share.QueueTag;
+import io.moldau.broker.share.QueueWriteTerms;
 import io.moldau.common.Errors;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.ReadShareGroupStateResponseData;
+import io.moldau.wire.message.WriteShareGroupStateRequestData;
 import io.moldau.wire.message.WriteShareGroupStateRequestData.StateBatch;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -62,6 +68,47 @@ class ShareStateShardTest {
         assertThat(ShareStateApi.READ.error(read.get())).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(ShareStateApi.SUMMARY.error(summary.get())).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(read(p0).startOffset()).isZero();
+    }
+
+    private Errors writeQueue(
+            long sequence, QueueWriteTerms terms, long start, WriteShareGroupStateRequestData.StateBatch... batches) {
+        var request = p0.write(0, 0, start, 0, batches);
+        var data = request.topics().getFirst().partitions().getFirst();
+        var state = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(1, sequence);
+        QueueTag.put(ByteString.copyFrom(state), data::addUnknownTaggedField);
+        terms.put(data::addUnknownTaggedField);
+        return ShareStateApi.WRITE.error(share.ask(ShareStateApi.WRITE, request).get());
+    }
+
+    @Test
+    void theQueueOfADeletedGroupIsKeptOutOfANewGroupWithItsName() {
+        initialize(p0);
+        assertThat(writeQueue(1, QueueWriteTerms.NONE, 50)).isEqualTo(Errors.NONE);
+        assertThat(writeQueue(2, QueueWriteTerms.CONTINUES, 100)).isEqualTo(Errors.NONE);
+
+        share.ask(ShareStateApi.DELETE, p0.delete()).get();
+        assertThat(writeQueue(3, QueueWriteTerms.CONTINUES, 101)).isEqualTo(Errors.FENCED_STATE_EPOCH);
+        initialize(p0);
+        assertThat(writeQueue(4, QueueWriteTerms.CONTINUES, 102)).isEqualTo(Errors.FENCED_STATE_EPOCH);
+
+        assertThat(read(p0).startOffset()).isZero();
+    }
+
+    @Test
+    void aQueueForgetsWhatAnUncleanElectionHasTruncated() {
+        initialize(p0);
+        writeQueue(1, QueueWriteTerms.NONE, 90, ShareRequests.batch(95, 120, 4, 1));
+
+        writeQueue(3, new QueueWriteTerms(true, 100), 90);
+        assertThat(read(p0).stateBatches()).extracting(it -> it.lastOffset()).containsExactly(99L);
+
+        writeQueue(2, new QueueWriteTerms(true, 10), 10);
+        assertThat(read(p0).startOffset()).as("after an overtaken request").isEqualTo(90);
+
+        writeQueue(4, new QueueWriteTerms(true, 50), 50);
+        share.shell().restart(true);
+        assertThat(read(p0).startOffset()).isEqualTo(50);
+        assertThat(read(p0).stateBatches()).isEmpty();
     }
 
     @Test
