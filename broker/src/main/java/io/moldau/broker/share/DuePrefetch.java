@@ -17,6 +17,9 @@ final class DuePrefetch {
     private static final long AHEAD_MS = 10_000;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /// Copies that no consumer takes would hold their memory, and outlive a compaction of their records.
+    private static final long KEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2 * AHEAD_MS);
+
     /// Fewer are read when they are delivered.
     private static final int MIN_RECORDS = 64;
 
@@ -36,6 +39,7 @@ final class DuePrefetch {
     private long untilMs = -1;
 
     private long nextPlanNanos;
+    private long keptUntilNanos;
 
     DuePrefetch(MemoryShare memory, long nowNanos) {
         this.memory = memory;
@@ -70,6 +74,7 @@ final class DuePrefetch {
             if (offsets != null) {
                 middleMs = afterMs + spanMs / 2;
                 untilMs = afterMs + spanMs;
+                keptUntilNanos = now.nanos() + KEEP_NANOS;
                 return isScattered(offsets) ? offsets : null;
             }
         }
@@ -114,6 +119,14 @@ final class DuePrefetch {
         if (firstDueMs > untilMs) {
             clear();
         }
+    }
+
+    /// @return how long the copies that are left may stay; [Long#MAX_VALUE] if there are none
+    long dropIfOld(long nowNanos) {
+        if (keptUntilNanos - nowNanos <= 0) {
+            clear();
+        }
+        return batches.isEmpty() ? Long.MAX_VALUE : keptUntilNanos - nowNanos;
     }
 
     void clear() {

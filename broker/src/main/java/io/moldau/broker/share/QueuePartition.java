@@ -162,7 +162,7 @@ public final class QueuePartition {
             return;
         }
         Now now = now();
-        long wait = records.nanosUntilTick(now);
+        long wait = Math.min(records.nanosUntilTick(now), prefetch.dropIfOld(now.nanos()));
         if (intake.rescan() != null || (intake.position() < readableEnd() && intake.scanBudget() > 0)) {
             wait = Math.min(wait, nextReadNanos - now.nanos());
         } else if (intake.position() < owner.partition().highWatermark()) {
@@ -245,6 +245,9 @@ public final class QueuePartition {
             from = again ? Objects.requireNonNull(rescan).first() : intake.position();
             end = again ? Objects.requireNonNull(rescan).last() + 1 : end;
             facts = new FactsReader(groupId, settings, intake.readsHeaders());
+        }
+        if (settings.headers()) {
+            owner.standbys().closeIfMemoryIsShort();
         }
         RecordFacts.Scan scan = null;
         long pauseNanos = FAILED_READ_NANOS;

@@ -4,7 +4,6 @@ import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionWatcher;
 import io.moldau.common.ApiException;
-import io.moldau.common.memory.MemoryShare;
 import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -84,11 +83,10 @@ final class QueueStandby implements PartitionWatcher {
     }
 
     private void refresh() {
-        MemoryShare memory = services.queues().delayMemory();
+
         QueueSettings settings = services.settings()
                 .queue(key.groupId(), partition.topicPartition().topic());
-        // The partitions that this node leads need the memory more.
-        boolean wanted = leaseNanos - services.time().nanoseconds() > 0 && memory.fits(memory.limit() / 8);
+        boolean wanted = leaseNanos - services.time().nanoseconds() > 0;
         if (!wanted || isOver() || partition.isRetired() || !view.equals(view(settings))) {
             close();
         } else if (partition.isLeader()) {

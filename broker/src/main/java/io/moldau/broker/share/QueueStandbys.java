@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// The [QueueStandby]s of a node. Any thread.
 final class QueueStandbys {
 
+    /// More than the due times of one scan take.
+    private static final long SCAN_BYTES = 256 << 10;
+
     private final SharePartition.Services services;
     private final ConcurrentHashMap<SharePartition.Key, QueueStandby> all = new ConcurrentHashMap<>();
 
@@ -51,6 +54,14 @@ final class QueueStandbys {
     DelayedRecords takeOver(SharePartition.Key key, Partition led, QueueSettings settings, QueueRecords.Loaded loaded) {
         QueueStandby standby = all.get(key);
         return standby == null ? null : standby.takeOver(led, settings, loaded);
+    }
+
+    /// Before a leader reads delayed records: what it has evicted costs a rescan, even if memory is released later.
+    void closeIfMemoryIsShort() {
+        MemoryShare memory = services.queues().delayMemory();
+        if (!all.isEmpty() && !memory.fits(Math.max(memory.limit() / 8, SCAN_BYTES))) {
+            close();
+        }
     }
 
     long records() {

@@ -119,6 +119,7 @@ public final class SharePartition implements PartitionWatcher {
     /// What it was loaded with, and the last revision of all settings that had the same.
     private volatile QueueSettings queueSettings = QueueSettings.NONE;
 
+    private volatile boolean readsCommitted;
     private volatile @Nullable Object revision;
 
     /// It ends as soon as all is stored, and is then loaded again.
@@ -167,6 +168,10 @@ public final class SharePartition implements PartitionWatcher {
 
     Key key() {
         return key;
+    }
+
+    QueueStandbys standbys() {
+        return standbys;
     }
 
     public Partition partition() {
@@ -223,7 +228,11 @@ public final class SharePartition implements PartitionWatcher {
         }
         QueueSettings wanted = services.settings()
                 .queue(key.groupId(), partition.topicPartition().topic());
-        if (wanted.equals(queueSettings) || (queue == null && wanted.isPlain())) {
+        // A work queue has read ahead with its isolation level.
+        boolean same = queue == null
+                ? wanted.isPlain()
+                : wanted.equals(queueSettings) && services.settings().isReadCommitted(key.groupId()) == readsCommitted;
+        if (same) {
             revision = now;
             return;
         }
@@ -383,6 +392,7 @@ public final class SharePartition implements PartitionWatcher {
         Object seen = services.settings().revision();
         QueueSettings wanted = services.settings()
                 .queue(key.groupId(), partition.topicPartition().topic());
+        readsCommitted = services.settings().isReadCommitted(key.groupId());
         long logStart = partition.logStartOffset();
         long logEnd = partition.logEndOffset();
         long start = Math.clamp(startOffset, logStart, Math.max(logStart, logEnd));

@@ -77,6 +77,16 @@ class DuePrefetchTest {
     }
 
     @Test
+    void copiesThatNobodyTakesAreDroppedAfterTwentySeconds() {
+        assertThat(prefetch.plan(delays(50), 100, START)).isNotEmpty();
+        assertThat(prefetch.add(copies(10, 0))).isTrue();
+
+        assertThat(prefetch.dropIfOld(19_000_000_000L)).isEqualTo(1_000_000_000L);
+        assertThat(prefetch.dropIfOld(20_000_000_000L)).isEqualTo(Long.MAX_VALUE);
+        assertThat(memory.used()).isZero();
+    }
+
+    @Test
     void aCopyThatLacksAWantedRecordOfItsBatchIsNotUsed() {
         PrefetchedBatches copies = copies(10, 0, 2);
 

@@ -10,6 +10,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
@@ -291,6 +292,28 @@ class QueueIT {
         assertThat(got)
                 .allMatch(it -> it.atMs()
                         >= it.record().timestamp() + Long.parseLong(it.record().key()));
+    }
+
+    @Test
+    void aChangeOfTheIsolationLevelAppliesToWaitingRecords() throws Exception {
+        queues.create("isolation", WITH_HEADERS, Map.of());
+        try (var producer = queues.producer(Map.of("transactional.id", "isolation"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(job("isolation", null, "aborted", DELIVER_AFTER, 1_000))
+                    .get();
+            producer.abortTransaction();
+        }
+        send("none", List.of(job("isolation", null, "now")));
+        var got = receive("isolation", 1, ACCEPT_ALL);
+        assumeTrue(got.size() == 1 && got.getFirst().value().equals("now"), "The machine was too slow.");
+
+        queues.setOfGroup("isolation", "share.isolation.level", "read_committed");
+        send("none", List.of(job("isolation", null, "last", DELIVER_AFTER, 1_000)));
+
+        assertThat(receive("isolation", 1, ACCEPT_ALL))
+                .extracting(Delivery::value)
+                .containsExactly("last");
     }
 
     @Test

@@ -64,12 +64,19 @@ final class Queues implements AutoCloseable {
     }
 
     void setOfTopic(String name, String key, String value) throws Exception {
-        var topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        set(new ConfigResource(ConfigResource.Type.TOPIC, name), key, value);
+    }
+
+    void setOfGroup(String name, String key, String value) throws Exception {
+        set(new ConfigResource(ConfigResource.Type.GROUP, name), key, value);
+    }
+
+    private void set(ConfigResource resource, String key, String value) throws Exception {
         var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
         Await.until(
                 key,
-                () -> admin.describeConfigs(List.of(topic)).all().get().values().stream()
+                () -> admin.describeConfigs(List.of(resource)).all().get().values().stream()
                         .allMatch(it -> value.equals(it.get(key).value())));
     }
 
