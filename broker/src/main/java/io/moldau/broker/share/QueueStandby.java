@@ -94,8 +94,20 @@ final class QueueStandby implements PartitionWatcher {
         } else {
             var _ = new StoredState(services.state(), key, partition.leaderEpoch())
                     .read()
-                    .thenAccept(state -> services.background().execute(() -> loaded(state)));
+                    .thenAccept(state -> step(() -> loaded(state)));
         }
+    }
+
+    /// Only a next step would notice the end of the lease, so one that fails ends the standby.
+    private void step(Runnable work) {
+        services.background().execute(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                close();
+                throw e;
+            }
+        });
     }
 
     private synchronized boolean isOver() {
@@ -104,10 +116,7 @@ final class QueueStandby implements PartitionWatcher {
 
     private void refreshLater() {
         long waitNanos = size >= LARGE_RECORDS ? LARGE_REFRESH_NANOS : SMALL_REFRESH_NANOS;
-        services.timer()
-                .schedule(
-                        services.time().nanoseconds() + waitNanos,
-                        () -> services.background().execute(this::refresh));
+        services.timer().schedule(services.time().nanoseconds() + waitNanos, () -> step(this::refresh));
     }
 
     private void loaded(StoredState.Loaded state) {
@@ -158,7 +167,7 @@ final class QueueStandby implements PartitionWatcher {
                 size = delays.size();
             }
         }
-        services.background().execute(this::scan);
+        step(this::scan);
     }
 
     private RecordFacts.@Nullable Scan read(long from, long end) {
