@@ -6,11 +6,6 @@ import io.moldau.broker.component.MetricValues;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.component.Publishers.Phase;
-/// The list of a broker's components, for a real node and a simulated one alike. The constructor opens what is on
-/// disk; then the caller takes the [#router], calls [#follow], binds its listeners and calls [#start]. What is opened
-/// ends with the node's closings.
-///
-/// Public for the simulator; no API.
 import io.moldau.broker.component.admin.AdminComponent;
 import io.moldau.broker.component.backup.BackupComponent;
 import io.moldau.broker.component.backup.CutService;
@@ -57,6 +52,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// The list of a broker's components, for a real node and a simulated one alike. The constructor opens what is on
+/// disk; then the caller takes the [#router], calls [#follow], binds its listeners and calls [#start]. What is opened
+/// ends with the node's closings.
+///
+/// Public for the simulator; no API.
 public final class BrokerAssembly {
     private final NodeAssembly base;
     private final NodeContext node;

@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-/// A node as a broker: the components of [BrokerAssembly] behind the listeners for clients.
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// A node as a broker: the components of [BrokerAssembly] behind the listeners for clients.
 final class BrokerRole {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRole.class);
 

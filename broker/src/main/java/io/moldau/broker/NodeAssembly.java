@@ -4,10 +4,6 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Platform;
 import io.moldau.broker.component.Publishers;
 import io.moldau.broker.component.Publishers.Phase;
-/// What every node has, whatever its roles and its platform: the metadata and how it is followed, the APIs that both
-/// roles serve, and the watches over disk space and memory. A broker's components come from [BrokerAssembly].
-///
-/// Public for the simulator; no API. Built by the thread that starts the node; any thread may ask for its progress.
 import io.moldau.broker.component.admin.AdminApis;
 import io.moldau.broker.component.maintenance.MemoryUpkeep;
 import io.moldau.broker.component.storage.SpaceWatches;
@@ -36,6 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// What every node has, whatever its roles and its platform: the metadata and how it is followed, the APIs that both
+/// roles serve, and the watches over disk space and memory. A broker's components come from [BrokerAssembly].
+///
+/// Public for the simulator; no API. Built by the thread that starts the node; any thread may ask for its progress.
 public final class NodeAssembly {
     private final NodeContext node;
     private final SeenMetadata seen;

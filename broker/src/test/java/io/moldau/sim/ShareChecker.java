@@ -3,14 +3,14 @@ package io.moldau.sim;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
-/// A share group is given committed records only, each until a member has settled it, and none again once its
-/// settlement was confirmed.
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
+/// A share group is given committed records only, each until a member has settled it, and none again once its
+/// settlement was confirmed.
 final class ShareChecker {
     static final int DELIVERY_LIMIT = 10;
 

@@ -4,7 +4,6 @@ import io.moldau.broker.peer.PeerClient;
 import io.moldau.broker.peer.PeerClients;
 import io.moldau.broker.peer.PeerResponse;
 import io.moldau.broker.peer.Reachability;
-/// A broker's connections to brokers over the simulated network.
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.metadata.controller.op.QueueCalls;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
+/// A broker's connections to brokers over the simulated network.
 record SimulatedPeers(SimulatedCluster cluster, SimulatedNode node) implements PeerClients {
     @Override
     public PeerClient connect(String host, int port, String purpose) {

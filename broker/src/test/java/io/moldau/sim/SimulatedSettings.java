@@ -5,7 +5,6 @@ import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.coordinator.group.GroupCoordinatorConfig;
 import io.moldau.broker.replica.TopicSettings;
-/// The settings of a simulated node: short times, so that much happens, and sizes below what an operator may set.
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.log.clean.CleanerConfig;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+/// The settings of a simulated node: short times, so that much happens, and sizes below what an operator may set.
 final class SimulatedSettings extends BrokerSettings {
     static final long MEMORY_BYTES = 256 << 20;
     static final int SESSION_MS = 3_000;

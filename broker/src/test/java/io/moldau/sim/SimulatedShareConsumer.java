@@ -8,8 +8,6 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.message.ShareFetchRequestData;
 import io.moldau.wire.message.ShareFetchResponseData;
 import io.moldau.wire.message.ShareFetchResponseData.AcquiredRecords;
-/// A member of the share group (KIP-932). It fetches from one broker at a time, and with its next fetch there accepts
-/// most of the records; some it rejects, releases, or keeps until their lock runs out.
 import io.moldau.wire.message.ShareGroupHeartbeatRequestData;
 import io.moldau.wire.message.ShareGroupHeartbeatResponseData;
 import io.moldau.wire.protocol.ApiKey;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
+/// A member of the share group (KIP-932). It fetches from one broker at a time, and with its next fetch there accepts
+/// most of the records; some it rejects, releases, or keeps until their lock runs out.
 final class SimulatedShareConsumer extends SimulatedClient {
     static final String GROUP = "queue";
 

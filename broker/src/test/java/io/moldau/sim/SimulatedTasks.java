@@ -3,7 +3,6 @@ package io.moldau.sim;
 import io.moldau.broker.task.BackgroundTasks;
 import io.moldau.broker.task.Task;
 import io.moldau.broker.task.Worker;
-/// The threads of one process, as events of the scheduler.
 import io.moldau.log.dir.RecoveryRunner;
 import io.moldau.metadata.event.EventLoop;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// The threads of one process, as events of the scheduler.
 final class SimulatedTasks implements BackgroundTasks {
     /// One pause in so many ends its step, as the stop of a node would.
     private static final int ABANDON_ONE_IN = 8;

@@ -1,11 +1,11 @@
 package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// The simulator tests the broker that a real node runs, not a copy of it.
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 
+/// The simulator tests the broker that a real node runs, not a copy of it.
 class SimulatorArchitectureTest {
     @Test
     void theSimulatedNodeConstructsNoBrokerService() {

@@ -13,15 +13,15 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
-/// What every component is given. Thread-safe.
-///
-/// @param resolver resolves the settings that can change while the node runs
-/// @param closings takes what a component opens; what was opened last is closed first
 import io.moldau.metadata.image.MetadataImage;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
 
+/// What every component is given. Thread-safe.
+///
+/// @param resolver resolves the settings that can change while the node runs
+/// @param closings takes what a component opens; what was opened last is closed first
 public record NodeContext(
         NodeConfig config,
         BrokerSettings settings,

@@ -8,6 +8,12 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.common.memory.MemoryBudget;
 import io.moldau.common.time.Time;
 import io.moldau.common.time.Timer;
+import io.moldau.log.storage.LogStorage;
+import io.moldau.log.store.ObjectStores;
+import io.moldau.metadata.channel.ControllerChannels;
+import io.moldau.metadata.channel.NodeToController;
+import java.util.random.RandomGenerator;
+
 /// Everything outside a node that its components use. A process has the real things; the simulator brings its own,
 /// and so runs the same components.
 ///
@@ -18,12 +24,6 @@ import io.moldau.common.time.Timer;
 /// @param brokers reaches brokers, on the inter-broker listener
 /// @param controller reaches the active controller
 /// @param metadataSources where the metadata is fetched from
-import io.moldau.log.storage.LogStorage;
-import io.moldau.log.store.ObjectStores;
-import io.moldau.metadata.channel.ControllerChannels;
-import io.moldau.metadata.channel.NodeToController;
-import java.util.random.RandomGenerator;
-
 public record Platform(
         Time time,
         RandomGenerator random,

@@ -1,14 +1,14 @@
 package io.moldau.broker.component;
 
 import io.moldau.metadata.image.publisher.MetadataPublisher;
-/// The metadata publishers of a node. They hear of a change on one thread, phase by phase, and within a phase in the
-/// order in which they were added. Owned by the thread that starts the node.
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
+/// The metadata publishers of a node. They hear of a change on one thread, phase by phase, and within a phase in the
+/// order in which they were added. Owned by the thread that starts the node.
 public final class Publishers {
     /// When a publisher hears of a change.
     public enum Phase {

@@ -1,7 +1,6 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.NodeConfig.Role;
-/// Derives from the settings where a node listens and what it advertises, and refuses contradictions.
 import io.moldau.common.Endpoint;
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.config.ConfigValues;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
+/// Derives from the settings where a node listens and what it advertises, and refuses contradictions.
 final class ListenerLayout {
 
     private static final Set<String> PROTOCOLS = Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");

@@ -2,7 +2,6 @@ package io.moldau.broker.config;
 
 import io.moldau.broker.config.NodeConfig.HostPort;
 import io.moldau.broker.config.NodeConfig.Voter;
-/// Reads the voters and bootstrap servers of the metadata quorum, and checks them against the node's role.
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.config.ConfigValues;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+/// Reads the voters and bootstrap servers of the metadata quorum, and checks them against the node's role.
 final class QuorumAddresses {
 
     private QuorumAddresses() {}

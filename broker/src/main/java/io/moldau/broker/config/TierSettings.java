@@ -2,6 +2,8 @@ package io.moldau.broker.config;
 
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.metadata.image.TierPointer;
+import java.util.Map;
+
 /// How a topic is tiered, and what its partitions have in the store.
 ///
 /// @param enabled `remote.storage.enable`
@@ -9,8 +11,6 @@ import io.moldau.metadata.image.TierPointer;
 /// @param deleting tiering is off, and `remote.log.delete.on.disable` gives up what is in the store
 /// @param total the retention of the whole log
 /// @param local the retention of uploaded segments on this broker
-import java.util.Map;
-
 public record TierSettings(
         boolean enabled,
         boolean copying,

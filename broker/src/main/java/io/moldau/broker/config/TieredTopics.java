@@ -10,7 +10,6 @@ import io.moldau.metadata.image.ConfigurationsImage;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.image.TopicImage;
-/// Reads and checks the settings of tiered storage. Pure.
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// Reads and checks the settings of tiered storage. Pure.
 public final class TieredTopics {
     /// A local retention that follows the whole log's.
     private static final long AS_TOTAL = -2;

@@ -2,9 +2,9 @@ package io.moldau.broker.net;
 
 import io.moldau.common.memory.MemoryUse;
 import org.jspecify.annotations.Nullable;
+
 /// The pools that the requests of one connection count in: that of unauthenticated peers until its login is done,
 /// then those of clients, or those of nodes. Owned by the connection's event loop, except for [#release].
-
 final class ConnectionMemory {
     /// A million elements. A request is handled on its event loop, and a larger heap does not make that faster.
     private static final long LARGEST_DECODED_BYTES = 256L << 20;

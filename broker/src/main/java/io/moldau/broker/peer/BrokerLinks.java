@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /// Connections to brokers, one for each broker and API: some responses wait for replication, and what is behind them
 /// on the same connection would wait too.
 ///
 /// Thread-safe. A connection belongs to one registration of its broker, and is replaced by the first request after
 /// that has changed. If this is also added as a publisher, it is closed at once, and what is open on it fails.
-import org.jspecify.annotations.Nullable;
-
 public final class BrokerLinks implements BrokerConnections, MetadataPublisher, AutoCloseable {
     private record Target(int brokerId, short api) {}
 

@@ -7,9 +7,9 @@ import io.moldau.wire.protocol.BufferRecords;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-/// What a [PartitionClient] has fetched. Owned by whoever received it, who closes it.
 import org.jspecify.annotations.Nullable;
 
+/// What a [PartitionClient] has fetched. Owned by whoever received it, who closes it.
 public final class FetchResult implements AutoCloseable {
     private final ApiError error;
     private final @Nullable PeerResponse response;

@@ -28,15 +28,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
 /// Writes and reads partitions as a client does, for the node's own features: Produce, Fetch and ListOffsets, sent to
 /// the leader that the metadata names. Thread-safe.
 ///
 /// A call is one attempt; whether and when to repeat it is the caller's decision. Futures never fail: every error is
 /// in their result. They complete on any thread, so do not block there.
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
-
 public final class PartitionClient {
     /// For [#listOffsets]: the high watermark.
     public static final long LATEST = -1;

@@ -1,8 +1,6 @@
 package io.moldau.broker.peer;
 
 import io.moldau.common.ApiException;
-/// What another node serves on one connection, from its ApiVersions response. A node closes the connection at a
-/// key or version that it does not know, and with it fails all other requests there, so these are never sent.
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.VersionRange;
@@ -12,6 +10,8 @@ import io.moldau.wire.protocol.ApiKey;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// What another node serves on one connection, from its ApiVersions response. A node closes the connection at a
+/// key or version that it does not know, and with it fails all other requests there, so these are never sent.
 public final class PeerVersions {
 
     /// The first version that names features whose lowest level is 0. Every release serves it.

@@ -1,13 +1,13 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.TopicPartition;
-/// What the metadata says of the brokers that followers run on.
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+/// What the metadata says of the brokers that followers run on.
 public record FollowerBrokers(Supplier<MetadataImage> image) implements LeaderState.Eligibility {
     private static final long LAG_WITHOUT_ROOM_NANOS = TimeUnit.SECONDS.toNanos(2);
 

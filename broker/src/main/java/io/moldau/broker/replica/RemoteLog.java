@@ -2,8 +2,6 @@ package io.moldau.broker.replica;
 
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.TimestampAndOffset;
-/// The part of the logs that lies in the object store, as partitions see it. Thread-safe. A fault of the store is an
-/// [ApiException] with KAFKA_STORAGE_ERROR.
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
 import java.util.List;
@@ -11,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
+/// The part of the logs that lies in the object store, as partitions see it. Thread-safe. A fault of the store is an
+/// [ApiException] with KAFKA_STORAGE_ERROR.
 public interface RemoteLog {
     /// Batches from the one that holds an offset on, and the aborted transactions among them. The caller releases them.
     record Batches(BufferRecords records, List<AbortedTransaction> aborted) {}

@@ -6,9 +6,9 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogScrubber;
 import io.moldau.log.scrub.SoundRecords;
 import java.util.concurrent.TimeUnit;
+
 /// Reads a node's logs at a bounded rate to find corrupt records, and repairs what is found. Repair comes first, also
 /// in the middle of a large log. Owned by its worker.
-
 public final class ScrubTask implements Task {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

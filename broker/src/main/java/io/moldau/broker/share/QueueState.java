@@ -3,18 +3,18 @@ package io.moldau.broker.share;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-/// What a work queue stores beside Kafka's state of a share partition, in the same record.
-///
-/// The bytes are a version (1), the sequence (8), and varints in the order of the fields.
-///
-/// @param sequence rises with each write, so that the coordinator ignores a late one
-/// @param delays null unless the group follows due times
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/// What a work queue stores beside Kafka's state of a share partition, in the same record.
+///
+/// The bytes are a version (1), the sequence (8), and varints in the order of the fields.
+///
+/// @param sequence rises with each write, so that the coordinator ignores a late one
+/// @param delays null unless the group follows due times
 record QueueState(
         long sequence, long dead, long expired, @Nullable Delays delays) {
 

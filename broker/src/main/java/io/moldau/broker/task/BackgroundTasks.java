@@ -5,10 +5,10 @@ import io.moldau.metadata.event.EventLoop;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-/// Where the parts of a node get their threads: real ones from [NodeThreads], or the simulator's. Called while the
-/// node starts, but for [#start], which any thread may call.
 import java.util.function.Function;
 
+/// Where the parts of a node get their threads: real ones from [NodeThreads], or the simulator's. Called while the
+/// node starts, but for [#start], which any thread may call.
 public interface BackgroundTasks {
     /// The shared threads that may wait for the disk.
     Executor background();

@@ -2,11 +2,11 @@ package io.moldau.broker.task;
 
 import io.moldau.common.FaultHandler;
 import java.util.concurrent.TimeUnit;
-/// Runs a [Task] on a thread of the lowest priority. The thread is never interrupted: that would close the files it
-/// reads, which others read too. Thread-safe.
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
+/// Runs a [Task] on a thread of the lowest priority. The thread is never interrupted: that would close the files it
+/// reads, which others read too. Thread-safe.
 final class WorkerThread implements Worker {
     private static final long STOP_SECONDS = 10;
 

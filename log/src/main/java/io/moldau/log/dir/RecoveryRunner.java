@@ -1,8 +1,8 @@
 package io.moldau.log.dir;
 
 import java.util.function.BooleanSupplier;
-/// Runs the work of a [LogRecovery]. Thread-safe.
 
+/// Runs the work of a [LogRecovery]. Thread-safe.
 public interface RecoveryRunner {
     /// Calls `step` again and again until it returns false, concurrently with what was started before.
     void start(BooleanSupplier step);

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-/// Recovers logs on threads of their own. Thread-safe.
 
+/// Recovers logs on threads of their own. Thread-safe.
 final class RecoveryThreads implements RecoveryRunner {
     // Guarded by this.
     private final List<Thread> threads = new ArrayList<>();

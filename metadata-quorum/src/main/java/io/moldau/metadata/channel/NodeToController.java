@@ -4,11 +4,6 @@ import com.google.protobuf.MessageLite;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
-/// What a broker asks of a controller: directly in the same process, or over the network.
-///
-/// Callable from any thread. A future completes on a thread of the controller or of the network: do not block
-/// in it. It fails with [io.moldau.common.ApiException] (NOT_CONTROLLER, REQUEST_TIMED_OUT and the like) when
-/// there is no answer; an answer may carry an error code of its own.
 import io.moldau.metadata.controller.op.AlterPartition;
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.RegisterBroker;
@@ -28,6 +23,11 @@ import io.moldau.metadata.message.RegisterBrokerResponse;
 import io.moldau.wire.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 
+/// What a broker asks of a controller: directly in the same process, or over the network.
+///
+/// Callable from any thread. A future completes on a thread of the controller or of the network: do not block
+/// in it. It fails with [io.moldau.common.ApiException] (NOT_CONTROLLER, REQUEST_TIMED_OUT and the like) when
+/// there is no answer; an answer may carry an error code of its own.
 public interface NodeToController {
 
     /// To any controller: waits up to `max_wait_ms` for entries from `next_index` on.

@@ -24,12 +24,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-/// Which brokers run: their sessions, the probes of those that may have crashed, and fencing. Owned by the
-/// controller's thread, unless a method says otherwise.
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Which brokers run: their sessions, the probes of those that may have crashed, and fencing. Owned by the
+/// controller's thread, unless a method says otherwise.
 final class BrokerLiveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);

@@ -2,16 +2,6 @@ package io.moldau.metadata.controller;
 
 import io.moldau.common.Endpoint;
 import io.moldau.metadata.controller.op.AlterPartition;
-/// The active controller, which does what [ControllerOperations] lists. Responses come when what they say is
-/// committed.
-///
-/// Callable from any thread; requests must not be changed afterwards. A future completes on the controller's
-/// thread, so do not block in it. It fails with [io.moldau.common.ApiException]: NOT_CONTROLLER when this node
-/// is not active or stops being it before the outcome is known, REQUEST_TIMED_OUT when the deadline passed or
-/// the queue is full, UNKNOWN_SERVER_ERROR for a fault. Errors of single topics, partitions or resources are
-/// inside the answer.
-///
-/// Authorization is the caller's job.
 import io.moldau.metadata.controller.op.BrokerHeartbeat;
 import io.moldau.metadata.controller.op.RegisterBroker;
 import io.moldau.metadata.message.AlterPartitionRequest;
@@ -25,6 +15,16 @@ import io.moldau.wire.message.CreateTopicsResponseData;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+/// The active controller, which does what [ControllerOperations] lists. Responses come when what they say is
+/// committed.
+///
+/// Callable from any thread; requests must not be changed afterwards. A future completes on the controller's
+/// thread, so do not block in it. It fails with [io.moldau.common.ApiException]: NOT_CONTROLLER when this node
+/// is not active or stops being it before the outcome is known, REQUEST_TIMED_OUT when the deadline passed or
+/// the queue is full, UNKNOWN_SERVER_ERROR for a fault. Errors of single topics, partitions or resources are
+/// inside the answer.
+///
+/// Authorization is the caller's job.
 public interface Controller extends ControllerCalls {
 
     /// A voter is reached elsewhere than it registered.

@@ -2,8 +2,8 @@ package io.moldau.metadata.controller;
 
 import io.moldau.metadata.image.MetadataImage;
 import java.util.concurrent.CompletableFuture;
-/// How the active controller serves one kind of request.
 
+/// How the active controller serves one kind of request.
 @FunctionalInterface
 interface ControllerOperation<Q, R> {
 

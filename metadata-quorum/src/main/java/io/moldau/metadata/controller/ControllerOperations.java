@@ -3,8 +3,6 @@ package io.moldau.metadata.controller;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.metadata.controller.op.AllocateProducerIds;
-/// The table of everything that the active controller can be asked to do. An operation is built at its first
-/// request. Any thread.
 import io.moldau.metadata.controller.op.AlterClientQuotas;
 import io.moldau.metadata.controller.op.AlterConfigs;
 import io.moldau.metadata.controller.op.AlterPartition;
@@ -75,6 +73,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The table of everything that the active controller can be asked to do. An operation is built at its first
+/// request. Any thread.
 public final class ControllerOperations {
 
     /// The name is a label of metrics and appears in the audit trail.

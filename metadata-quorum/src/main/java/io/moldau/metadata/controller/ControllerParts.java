@@ -2,13 +2,13 @@ package io.moldau.metadata.controller;
 
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.DelegationTokens;
-/// What operations and tasks are built from. The mutable parts belong to the controller's thread.
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.quorum.MetadataQuorum;
 import io.moldau.metadata.quota.MutationQuota;
 import io.moldau.metadata.quota.MutationQuotas;
 import java.util.random.RandomGenerator;
 
+/// What operations and tasks are built from. The mutable parts belong to the controller's thread.
 record ControllerParts(
         int nodeId,
         ControllerSettings settings,

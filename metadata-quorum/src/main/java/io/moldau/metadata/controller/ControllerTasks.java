@@ -2,7 +2,6 @@ package io.moldau.metadata.controller;
 
 import io.moldau.common.time.Time;
 import io.moldau.metadata.controller.op.BalanceLeaders;
-/// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
 import io.moldau.metadata.controller.op.LeaveFullDirectories;
 import io.moldau.metadata.controller.op.PermitStop;
 import io.moldau.metadata.controller.op.TrashPolicy;
@@ -13,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// The table of the controller's periodic tasks, and when each is due. Owned by the controller's thread.
 final class ControllerTasks {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);

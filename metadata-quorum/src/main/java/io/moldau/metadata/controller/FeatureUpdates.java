@@ -12,13 +12,13 @@ import io.moldau.metadata.quorum.Voter;
 import io.moldau.wire.message.UpdateFeaturesRequestData;
 import io.moldau.wire.message.UpdateFeaturesResponseData;
 import java.util.ArrayList;
-/// UpdateFeatures. If the request names `moldau.version`, all controllers are first asked what they support.
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
+/// UpdateFeatures. If the request names `moldau.version`, all controllers are first asked what they support.
 final class FeatureUpdates implements ControllerOperation<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
 
     private final ControllerParts parts;

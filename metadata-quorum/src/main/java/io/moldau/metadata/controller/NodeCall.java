@@ -6,10 +6,10 @@ import io.moldau.metadata.image.MetadataPosition;
 import io.moldau.metadata.record.PositionRecord;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
-/// One kind of request that a node sends to a controller, with a protobuf request and response. Instances are
-/// constants, compared by identity.
 import java.util.function.Function;
 
+/// One kind of request that a node sends to a controller, with a protobuf request and response. Instances are
+/// constants, compared by identity.
 public final class NodeCall<Q extends MessageLite, R extends MessageLite> {
 
     /// The connection that a call uses. Responses come in the order of requests, so what must be fast shares

@@ -1,15 +1,6 @@
 package io.moldau.metadata.controller;
 
 import io.moldau.common.ApiException;
-/// Turns the controller's operations into batches of the metadata log.
-///
-/// One drain of the queue runs each operation on the state the ones before left, puts the records of all into
-/// one batch and appends it in the current epoch; the next drain starts when this one is applied. So at most
-/// one batch is in flight, and the state an operation sees is always the one its records will apply to. All
-/// responses of a batch, errors too, wait for the batch: an error may rest on a record that could still be
-/// lost.
-///
-/// Owned by the controller's thread; [#submit], [#signal] and [#leaderChanged] are for any.
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.MoldauVersion;
@@ -35,6 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Turns the controller's operations into batches of the metadata log.
+///
+/// One drain of the queue runs each operation on the state the ones before left, puts the records of all into
+/// one batch and appends it in the current epoch; the next drain starts when this one is applied. So at most
+/// one batch is in flight, and the state an operation sees is always the one its records will apply to. All
+/// responses of a batch, errors too, wait for the batch: an error may rest on a record that could still be
+/// lost.
+///
+/// Owned by the controller's thread; [#submit], [#signal] and [#leaderChanged] are for any.
 final class OperationQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);

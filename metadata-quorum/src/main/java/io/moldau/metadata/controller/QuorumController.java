@@ -3,11 +3,6 @@ package io.moldau.metadata.controller;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.moldau.common.ApiException;
-/// The controller of one node. It is active only while its node leads the metadata quorum.
-///
-/// It activates and deactivates its parts: the [OperationQueue], which writes batches; [ControllerOperations],
-/// which serves requests; the periodic [ControllerTasks]; and [BrokerLiveness]. All of them run on one event
-/// loop. The quorum's callbacks only enqueue.
 import io.moldau.common.Endpoint;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
@@ -38,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// The controller of one node. It is active only while its node leads the metadata quorum.
+///
+/// It activates and deactivates its parts: the [OperationQueue], which writes batches; [ControllerOperations],
+/// which serves requests; the periodic [ControllerTasks]; and [BrokerLiveness]. All of them run on one event
+/// loop. The quorum's callbacks only enqueue.
 public final class QuorumController implements Controller, QuorumListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);

@@ -1,6 +1,9 @@
 package io.moldau.metadata.image;
 
 import io.moldau.common.Uuid;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionTierRecord;
+
 /// What a partition has in the object store. Only what a committed pointer leads to exists.
 ///
 /// @param generation counts the manifests
@@ -8,9 +11,6 @@ import io.moldau.common.Uuid;
 /// @param endOffset the first offset that is not uploaded
 /// @param endEpoch the leader epoch of the last uploaded record
 /// @param manifest its name under the partition's prefix; empty before the first upload
-import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.metadata.record.PartitionTierRecord;
-
 public record TierPointer(
         long generation, long startOffset, long endOffset, int endEpoch, long bytes, String manifest) {
     public static final TierPointer NONE = new TierPointer(0, 0, 0, -1, 0, "");

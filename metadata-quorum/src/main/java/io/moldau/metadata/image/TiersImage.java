@@ -1,10 +1,6 @@
 package io.moldau.metadata.image;
 
 import io.moldau.common.Uuid;
-/// The metadata of tiered storage. Immutable.
-///
-/// @param storeId begins every key of this cluster, whose own id may repeat; zero until a topic is tiered
-/// @param removed deleted topics whose objects are still in the store
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionTierRecord;
@@ -16,6 +12,10 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
+/// The metadata of tiered storage. Immutable.
+///
+/// @param storeId begins every key of this cluster, whose own id may repeat; zero until a topic is tiered
+/// @param removed deleted topics whose objects are still in the store
 public record TiersImage(Uuid storeId, PMap<Uuid, PMap<Integer, TierPointer>> topics, PSet<Uuid> removed) {
     public static final TiersImage EMPTY = new TiersImage(Uuid.ZERO, HashTreePMap.empty(), HashTreePSet.empty());
 

@@ -1,11 +1,11 @@
 package io.moldau.common;
 
 import org.jspecify.annotations.Nullable;
+
 /// A request, or one part of it, fails with an error code the client is told.
 ///
 /// Thrown while planning an answer and turned into one by whoever dispatched the request. It is an answer and not a
 /// fault, so it carries no stack trace.
-
 public final class ApiException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -12,9 +12,6 @@ import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.TopicDefaultKeys;
-/// The APIs about metadata, topics and configuration on a broker's listeners.
-///
-/// @param certificates judges settings that name new key stores
 import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.metadata.MetadataCache;
@@ -30,6 +27,9 @@ import io.moldau.wire.message.ListConfigResourcesRequestData;
 import io.moldau.wire.message.MetadataRequestData;
 import io.moldau.wire.protocol.ApiKey;
 
+/// The APIs about metadata, topics and configuration on a broker's listeners.
+///
+/// @param certificates judges settings that name new key stores
 public record AdminComponent(
         NodeContext node,
         AdminApis shared,

@@ -13,8 +13,6 @@ import io.moldau.broker.coordinator.runtime.CoordinatorRuntime;
 import io.moldau.broker.coordinator.runtime.KeyHash;
 import io.moldau.broker.coordinator.runtime.RecordDecoder;
 import io.moldau.broker.coordinator.transaction.TransactionsTopic;
-/// What the coordinators of a broker share: their logs and memory, the creation of their topics, and the requests
-/// that brokers send each other for them.
 import io.moldau.broker.events.CoordinatorLoadLog;
 import io.moldau.broker.metadata.MetadataCache;
 import io.moldau.broker.metadata.TopicCreator;
@@ -27,6 +25,8 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.Compression;
 
+/// What the coordinators of a broker share: their logs and memory, the creation of their topics, and the requests
+/// that brokers send each other for them.
 public final class CoordinatorBase implements Component {
     private final NodeContext node;
     private final NodeConfig config;

@@ -3,7 +3,6 @@ package io.moldau.broker.component.coordinators;
 import io.moldau.broker.api.group.GroupApis;
 import io.moldau.broker.api.group.ShareGroupApis;
 import io.moldau.broker.api.group.StreamsApis;
-/// The coordinator of groups of all protocols, and of their offsets.
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.Publishers;
@@ -29,6 +28,7 @@ import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.wire.record.Compression;
 
+/// The coordinator of groups of all protocols, and of their offsets.
 public final class GroupComponent implements Component {
     private final NodeContext node;
     private final CoordinatorBase base;

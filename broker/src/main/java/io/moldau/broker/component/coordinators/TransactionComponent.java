@@ -24,11 +24,11 @@ import io.moldau.broker.transaction.MarkerWriter;
 import io.moldau.common.TopicPartition;
 import io.moldau.wire.message.AddPartitionsToTxnRequestData;
 import io.moldau.wire.message.WriteTxnMarkersRequestData;
-/// The transaction coordinator, and the markers that this broker writes as the leader of partitions.
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.record.Compression;
 import java.util.function.LongSupplier;
 
+/// The transaction coordinator, and the markers that this broker writes as the leader of partitions.
 public final class TransactionComponent implements Component {
     /// How long a request of a transaction may wait for its record: less than a client waits for its answer.
     private static final long WRITE_TIMEOUT_MS = 15_000;

@@ -13,7 +13,6 @@ import io.moldau.broker.config.ReplicationKeys;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.transaction.TransactionVerification;
-/// The APIs that write, read and delete the records of partitions.
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.wire.message.DescribeProducersRequestData;
@@ -21,6 +20,7 @@ import io.moldau.wire.protocol.ApiKey;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// The APIs that write, read and delete the records of partitions.
 public final class DataComponent implements Component {
     private static final String RACK_AWARE = "RackAwareReplicaSelector";
 

@@ -4,8 +4,6 @@ import io.moldau.broker.settings.CleanerSettings;
 import io.moldau.broker.task.BackgroundTasks;
 import io.moldau.broker.task.Task;
 import io.moldau.broker.task.Worker;
-/// The tasks that compact a node's logs, as many as `log.cleaner.threads` says at the moment, and the bound on how
-/// much they read and write together. They wait for nothing but the disk and their own pauses. Thread-safe.
 import io.moldau.common.time.Time;
 import io.moldau.log.dir.LogCleaner;
 import java.util.ArrayList;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+/// The tasks that compact a node's logs, as many as `log.cleaner.threads` says at the moment, and the bound on how
+/// much they read and write together. They wait for nothing but the disk and their own pauses. Thread-safe.
 final class Cleaners implements AutoCloseable {
     // Even if a bound on bytes asks for more.
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -7,11 +7,11 @@ import io.moldau.broker.config.MoldauKeys;
 import io.moldau.broker.config.NetworkKeys;
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.broker.replica.StrayReport;
-/// The upkeep of a broker's logs: flushes, checkpoints, retention, compaction and scrub.
 import io.moldau.broker.scrub.ReplicaRecords;
 import io.moldau.broker.scrub.ScrubTask;
 import io.moldau.log.dir.LogDirs;
 
+/// The upkeep of a broker's logs: flushes, checkpoints, retention, compaction and scrub.
 public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Component {
     private static final long INTERVAL_MS = 500;
 

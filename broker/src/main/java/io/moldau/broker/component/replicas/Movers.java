@@ -4,9 +4,6 @@ import io.moldau.broker.replica.ReplicaMoves;
 import io.moldau.broker.task.BackgroundTasks;
 import io.moldau.broker.task.Task;
 import io.moldau.broker.task.Worker;
-/// The tasks that copy replicas from one log directory to another (`num.replica.alter.log.dirs.threads`). Each takes
-/// the move that has waited longest for a piece of work, so many moves go on side by side. They begin with the first
-/// move. Thread-safe.
 import io.moldau.common.time.Time;
 import io.moldau.log.FutureLog;
 import java.nio.ByteBuffer;
@@ -17,6 +14,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
+/// The tasks that copy replicas from one log directory to another (`num.replica.alter.log.dirs.threads`). Each takes
+/// the move that has waited longest for a piece of work, so many moves go on side by side. They begin with the first
+/// move. Thread-safe.
 final class Movers implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
 

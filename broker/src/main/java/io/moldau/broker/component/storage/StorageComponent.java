@@ -15,7 +15,6 @@ import io.moldau.broker.listener.Advertised;
 import io.moldau.broker.settings.BrokerSettings;
 import io.moldau.common.Endpoint;
 import io.moldau.common.Uuid;
-/// A broker's log directories, and its registration with the controller, which reports their state.
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.dir.LogDirState;
@@ -33,6 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+/// A broker's log directories, and its registration with the controller, which reports their state.
 public final class StorageComponent implements Component {
     private final NodeContext node;
     private final NodeConfig config;

@@ -1,13 +1,13 @@
 package io.moldau.broker.component.telemetry;
 
 import io.moldau.broker.api.telemetry.TelemetryApis;
-/// Asks clients for their metrics, and hands what they push to `receiver`.
 import io.moldau.broker.component.Component;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.config.ObservationKeys;
 import io.moldau.broker.request.RequestRouter;
 import io.moldau.broker.telemetry.ClientMetricsReceiver;
 
+/// Asks clients for their metrics, and hands what they push to `receiver`.
 public record TelemetryComponent(NodeContext node, ClientMetricsReceiver receiver) implements Component {
     @Override
     public void addRoutes(RequestRouter.Builder routes) {

@@ -3,11 +3,11 @@ package io.moldau.broker.component.tier;
 import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
-/// A replica's segments as retention sees them.
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+/// A replica's segments as retention sees them.
 final class LocalSegments {
     private record Seen(LogSegment segment, long endOffset, int sizeInBytes) implements RetentionPolicy.Segment {
         @Override

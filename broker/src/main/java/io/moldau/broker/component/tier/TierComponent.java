@@ -7,7 +7,6 @@ import io.moldau.broker.component.Publishers;
 import io.moldau.broker.config.TieredStorageKeys;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.task.Worker;
-/// Tiered storage on a broker. Without a store it does nothing, and tiered topics keep all their segments here.
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.log.store.ObjectStore;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
+/// Tiered storage on a broker. Without a store it does nothing, and tiered topics keep all their segments here.
 public final class TierComponent implements Component {
     private final NodeContext node;
     private final @Nullable TierTask task;

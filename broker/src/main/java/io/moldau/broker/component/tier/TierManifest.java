@@ -5,15 +5,15 @@ import io.moldau.log.store.ObjectFormat;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
-/// The pieces of a partition, in order and without gaps. Immutable, as is its object.
-///
-/// @param garbage objects that earlier manifests needed, and that readers with older metadata may still use
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
+/// The pieces of a partition, in order and without gaps. Immutable, as is its object.
+///
+/// @param garbage objects that earlier manifests needed, and that readers with older metadata may still use
 public record TierManifest(List<Piece> pieces, List<String> garbage) {
     static final TierManifest EMPTY = new TierManifest(List.of(), List.of());
     private static final ObjectFormat FORMAT = new ObjectFormat("tier manifest", 0x4D54_4D46, 1, 16 << 20);

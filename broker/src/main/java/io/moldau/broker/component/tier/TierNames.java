@@ -1,12 +1,12 @@
 package io.moldau.broker.component.tier;
 
 import io.moldau.common.Uuid;
-/// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
-/// twice.
 import io.moldau.metadata.partition.EpochGenerations;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
+/// The keys of tiered storage: `STORE/TOPIC/PARTITION/INCARNATION-EPOCH-GENERATION-RANDOM.KIND`. No key is written
+/// twice.
 public final class TierNames {
     private TierNames() {}
 

@@ -4,7 +4,6 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
-/// The cluster's object store and its pointers in the quorum, as one broker reaches them. Thread-safe.
 import io.moldau.log.store.ObjectFormat;
 import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
@@ -23,6 +22,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// The cluster's object store and its pointers in the quorum, as one broker reaches them. Thread-safe.
 public final class TierStore {
     private static final Logger LOG = LoggerFactory.getLogger(TierStore.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -11,8 +11,6 @@ import io.moldau.broker.task.Task;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
-/// The background work of tiered storage on a broker. A round checks the store's marker and then visits each tiered
-/// replica, one in each step.
 import io.moldau.common.hazard.Hazard;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.StorageException;
@@ -38,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// The background work of tiered storage on a broker. A round checks the store's marker and then visits each tiered
+/// replica, one in each step.
 public final class TierTask implements Task {
     private static final Logger LOG = LoggerFactory.getLogger(TierTask.class);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -4,7 +4,6 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.common.Uuid;
-/// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
 import io.moldau.metadata.controller.ControllerResult;
 import io.moldau.metadata.controller.NodeCall;
 import io.moldau.metadata.image.MetadataImage;
@@ -19,6 +18,7 @@ import io.moldau.metadata.record.RemovedTierRecord;
 import java.util.List;
 import java.util.Map;
 
+/// Changes the metadata of tiered storage. This is the fence: a deposed leader can upload, but never commit.
 public final class CommitTier {
     public static final NodeCall<CommitTierRequest, CommitTierResponse> CALL = new NodeCall<>(
             "commitTier",

@@ -2,6 +2,8 @@ package io.moldau.metadata.controller.op;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /// A node that keeps `moldau.version` from rising.
 ///
 /// UpdateFeatures has only a message for a refusal, so blockers travel as its lines, one each, and `moldau
@@ -9,8 +11,6 @@ import java.util.regex.Pattern;
 ///
 /// @param reason completes a sentence whose subject is the node; without a full stop
 /// @param remedy whole sentences; empty from a release of level 0
-import java.util.stream.Collectors;
-
 public record UpgradeBlocker(boolean controller, int nodeId, String reason, String remedy) {
 
     /// Keeps the message well below the 32,767 bytes of a string in the protocol.

@@ -1,14 +1,6 @@
 package io.moldau.metadata.controller.op;
 
 import io.moldau.common.ApiException;
-/// Decides which nodes keep `moldau.version` from rising. Pure.
-///
-/// A registration alone proves nothing: its node may have been stopped and rolled back since. So a broker must
-/// also be heard under that registration, and a controller must say just now what it supports.
-///
-/// @param voters they block even if they have never registered
-/// @param controllerLevels the highest level of each controller that has just responded
-/// @param isHeard whether the active controller gets heartbeats under this registration
 import io.moldau.common.Errors;
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -24,6 +16,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
+/// Decides which nodes keep `moldau.version` from rising. Pure.
+///
+/// A registration alone proves nothing: its node may have been stopped and rolled back since. So a broker must
+/// also be heard under that registration, and a controller must say just now what it supports.
+///
+/// @param voters they block even if they have never registered
+/// @param controllerLevels the highest level of each controller that has just responded
+/// @param isHeard whether the active controller gets heartbeats under this registration
 public record UpgradeReadiness(
         Set<Integer> voters, Map<Integer, Integer> controllerLevels, Predicate<BrokerRegistration> isHeard) {
 

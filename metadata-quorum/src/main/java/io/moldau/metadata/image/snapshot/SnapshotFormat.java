@@ -1,13 +1,13 @@
 package io.moldau.metadata.image.snapshot;
 
 import io.moldau.common.disk.FileFormat;
+
 /// A snapshot file: eight bytes of magic, then frames. A frame is
 ///
 ///     kind (1 byte)  length (4 bytes, big-endian)  CRC-32C of kind and payload (4 bytes)  payload
 ///
 /// The first frame is a header, the last a footer, all between are batches of records that lead from the empty
 /// image to the snapshot's.
-
 final class SnapshotFormat {
 
     /// The last byte is the version of the format.

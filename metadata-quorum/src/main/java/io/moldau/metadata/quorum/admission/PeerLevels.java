@@ -4,7 +4,6 @@ import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Voter;
 import java.util.Collection;
-/// Reads from the status of other controllers which levels of `moldau.version` they support. Pure.
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+/// Reads from the status of other controllers which levels of `moldau.version` they support. Pure.
 final class PeerLevels {
 
     private PeerLevels() {}

@@ -1,9 +1,9 @@
 package io.moldau.metadata.quorum.transport;
 
 import io.moldau.common.MoldauVersion;
+
 /// The kinds of messages between voters. Each kind has a connection of its own to each voter, so that none waits
 /// behind another: a heartbeat behind a snapshot would cost the leader its leadership.
-
 public enum RaftMessage {
     /// A candidate asks for a vote, or whether it would get one.
     VOTE(1),

@@ -7,9 +7,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+
 /// The lines of `produce`, as bytes. Each character of a line stands for one byte, so that any ASCII-compatible
 /// encoding passes unchanged. A UTF-8 byte-order mark is dropped. Owned by the command's thread.
-
 final class InputLines implements AutoCloseable {
 
     /// UTF-16 and UTF-32: a byte-order mark, or characters with zero bytes between them.

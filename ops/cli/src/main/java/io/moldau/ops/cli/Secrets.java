@@ -1,8 +1,8 @@
 package io.moldau.ops.cli;
 
 import java.util.regex.Pattern;
-/// Hides the values of settings that may be secret, judging by name and form. Functions.
 
+/// Hides the values of settings that may be secret, judging by name and form. Functions.
 final class Secrets {
 
     static final String HIDDEN = "(hidden)";

@@ -5,10 +5,6 @@ import io.moldau.metadata.controller.op.UpgradeBlocker;
 import io.moldau.metadata.image.VersionRange;
 import io.moldau.ops.report.TextTable;
 import java.util.ArrayList;
-/// How far an upgrade is: what each node supports, and which nodes block the next level.
-///
-/// @param targetLevel the highest level that this command or any node supports
-/// @param refusal of the active controller; empty if it would finalize the target, or if that is finalized
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+/// How far an upgrade is: what each node supports, and which nodes block the next level.
+///
+/// @param targetLevel the highest level that this command or any node supports
+/// @param refusal of the active controller; empty if it would finalize the target, or if that is finalized
 record UpgradeReport(Versions.Survey survey, int targetLevel, Optional<String> refusal) {
 
     private static final String UPGRADE = "Restart it with the new release.";

@@ -2,10 +2,10 @@ package io.moldau.ops.cli;
 
 import io.moldau.metadata.image.VersionRange;
 import java.util.List;
-/// A cluster's levels of `moldau.version`, as commands see them. Owned by the command's thread.
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// A cluster's levels of `moldau.version`, as commands see them. Owned by the command's thread.
 public interface Versions {
 
     /// @param supported what the node has just said itself; null if it did not respond or cannot be asked, as brokers

@@ -1,11 +1,11 @@
 package io.moldau.ops.metrics;
 
 import io.moldau.broker.component.MetricValues;
-/// The values that a broker's components report under the names of the catalogue.
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+/// The values that a broker's components report under the names of the catalogue.
 final class ComponentSource implements MetricSource {
     private final Map<String, MetricDefinition> byName =
             Metrics.all().stream().collect(Collectors.toMap(MetricDefinition::name, metric -> metric));

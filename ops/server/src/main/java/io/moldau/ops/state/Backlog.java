@@ -6,13 +6,13 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.Map;
+
 /// Finds out which of the offsets behind a group's position are no lag: transaction markers, which no consumer
 /// receives, and the records of aborted transactions. Pure; for one scan.
 ///
 /// The scan ends at the first batch outside a transaction, so other topics cost one batch header. Whatever lies
 /// behind the scanned range counts as lag.
-import java.util.Map;
-
 final class Backlog {
 
     /// How much of a log one scan reads.

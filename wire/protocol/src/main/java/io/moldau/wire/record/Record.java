@@ -4,12 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+// Kafka's word; nobody needs java.lang.Record by its simple name.
+
 /// One record of a batch. The buffers are not copies where the batch was not compressed: they live as long as its
 /// buffer does.
 ///
 /// @param timestamp milliseconds since the epoch, -1 for none; the broker's with [TimestampType#LOG_APPEND_TIME]
 /// @param sequence of an idempotent producer, else [RecordBatch#NO_SEQUENCE]
-// Kafka's word; nobody needs java.lang.Record by its simple name.
 @SuppressWarnings("AvoidCommonTypeNames")
 public record Record(
         long offset,

@@ -10,7 +10,6 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 
 /// One consumer after the other, each under a new id, until the run is over. One thread.
-
 abstract class ShareMember implements Runnable {
     /// One record in so many is one that nobody can process.
     private static final int POISON_EVERY = 97;
