@@ -35,6 +35,8 @@
     <moldau.test.flags/>
     <!-- Test classes that run side by side, each in a JVM of its own. More than the cores, because many mostly wait. -->
     <moldau.test.forks>3</moldau.test.forks>
+    <!-- Which tests run: a constant of io.moldau.testing.Part, in lower case with hyphens. Empty selects every part. -->
+    <moldau.part>verify</moldau.part>
     <!-- Set to true, tests that kill and restart nodes do so for longer. -->
     <moldau.long>false</moldau.long>
     <!-- JVMs of tests live too briefly for the optimising compiler, and the verifier takes a third of their start. Long forms have both. -->
@@ -201,7 +203,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} -Dmoldau.part=${moldau.part} ${moldau.test.flags}</argLine>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- The simulator and the Ratis clusters take longest, and so must not start last. -->
             <runOrder>reversealphabetical</runOrder>
@@ -212,7 +214,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} -Dmoldau.part=${moldau.part} ${moldau.test.flags}</argLine>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -305,12 +307,24 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- A test that is selected by name runs even if it is not one of mvn verify's. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><moldau.part/></properties>
+    </profile>
+    <profile>
+      <id>named-system-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><moldau.part/></properties>
+    </profile>
     <profile>
       <id>long-forms</id>
       <activation><property><name>moldau.long</name><value>true</value></property></activation>
       <properties>
         <moldau.test.jit>-XX:TieredStopAtLevel=4</moldau.test.jit>
-        <moldau.test.forks>2</moldau.test.forks>
+        <moldau.part/>
+        <moldau.test.forks>1</moldau.test.forks>
         <moldau.test.leak.records>4</moldau.test.leak.records>
         <moldau.test.timeout>3h</moldau.test.timeout>
         <moldau.fork.timeout.seconds>86400</moldau.fork.timeout.seconds>

@@ -17,15 +17,18 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <!-- The tests of containers in the modules after this one need it; without an engine they are skipped. -->
+          <!-- The tests of containers in the modules after this one need it; mvn verify runs none of them. -->
           <execution>
             <id>image</id>
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <executable>${project.basedir}/../build</executable>
-              <arguments><argument>--in-maven</argument></arguments>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>[ '${moldau.part}' = verify ] || ../build --in-maven</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -3,16 +3,17 @@ package io.moldau.broker.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.Heap;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What a record in flight costs the leader of its partition. A long run: it needs a heap that nobody else changes.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.UNIT)
 class InFlightMemoryTest {
     private static final Logger LOG = LoggerFactory.getLogger(InFlightMemoryTest.class);
     private static final int IN_FLIGHT = 2_000;

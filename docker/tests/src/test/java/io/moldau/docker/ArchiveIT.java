@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.NodeConfig;
 import io.moldau.ops.NodeSettings;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The release archive, unpacked outside the checkout.
+@RunsIn({Part.CI, Part.RELEASE})
 class ArchiveIT {
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)#: ]+)(?:#[^)]*)?\\)");
@@ -107,7 +109,7 @@ class ArchiveIT {
     }
 
     @Test
-    @LongForm(shortForm = "LauncherIT")
+    @RunsIn(Part.RELEASE)
     void aCloneBuildsItselfAndRunsANode(@TempDir Path elsewhere) throws Exception {
         Programs.output(elsewhere, "git", "clone", "-q", Checkout.ROOT.toUri().toString(), "clone");
         // Outside the sandbox, which has no network for Maven.

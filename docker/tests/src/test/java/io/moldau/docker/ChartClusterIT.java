@@ -3,7 +3,8 @@ package io.moldau.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.HostConfig;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /// The pods of the Helm chart as containers, with the names, files, secrets and variables that Kubernetes gives them.
 @Testcontainers(disabledWithoutDocker = true)
+@RunsIn({Part.CI, Part.RELEASE})
 class ChartClusterIT {
 
     private static final String TLS = """
@@ -60,7 +62,7 @@ class ChartClusterIT {
     }
 
     @Test
-    @LongForm(shortForm = "tlsAndSaslComeFromSecrets")
+    @RunsIn(Part.RELEASE)
     void sixPodsAuthenticateByCertificate() throws Exception {
         start("tls: {secret: tls, combinedKey: tls-combined.pem, clientAuth: required}");
 
@@ -69,7 +71,7 @@ class ChartClusterIT {
     }
 
     @Test
-    @LongForm(shortForm = "tlsAndSaslComeFromSecrets")
+    @RunsIn(Part.RELEASE)
     void theDefaultsFormACluster() throws Exception {
         start("{}");
 

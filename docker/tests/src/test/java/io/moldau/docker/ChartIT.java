@@ -15,6 +15,8 @@ import io.moldau.broker.config.NodeConfig;
 import io.moldau.common.Endpoint;
 import io.moldau.log.store.StoreSettings;
 import io.moldau.ops.NodeSettings;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the Helm chart renders. [ChartClusterIT] runs it.
+@RunsIn({Part.CI, Part.RELEASE})
 class ChartIT {
 
     @TempDir

@@ -2,6 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.testcontainers.containers.Network;
 import org.testcontainers.junit.jupiter.Testcontainers;
 import org.testcontainers.lifecycle.Startables;
@@ -21,7 +22,7 @@ import org.testcontainers.lifecycle.Startables;
 /// Three containers that are broker and controller each: killed, paused and cut off one after the other, while a
 /// producer of this machine goes on.
 @Testcontainers(disabledWithoutDocker = true)
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.RELEASE)
 class ClusterIT {
 
     private static final int NODES = 3;

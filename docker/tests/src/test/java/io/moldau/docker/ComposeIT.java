@@ -7,7 +7,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.moldau.testing.FreePorts;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,6 +33,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 /// The files for compose, as a person starts them. Grafana is left out: its image is a registry's. In the place of
 /// Prometheus' image stands one with Debian's program, under the same command and with the same files.
 @Testcontainers(disabledWithoutDocker = true)
+@RunsIn({Part.CI, Part.RELEASE})
 class ComposeIT {
 
     private static final String COMPOSE = Checkout.DOCKER.resolve("compose").toString();
@@ -97,7 +99,7 @@ class ComposeIT {
     }
 
     @Test
-    @LongForm(shortForm = "theClusterServesThisMachineAndIsWatched")
+    @RunsIn(Part.RELEASE)
     void theSmallFileRunsOneNode() throws Exception {
         Programs.require(COMPOSE, "version");
         int port = FreePorts.next();

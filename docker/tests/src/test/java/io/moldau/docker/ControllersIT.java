@@ -2,6 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import org.testcontainers.lifecycle.Startables;
 /// A quorum of one container grows to three, as it does when a StatefulSet is scaled: the first names itself, and the
 /// others name the first.
 @Testcontainers(disabledWithoutDocker = true)
+@RunsIn({Part.CI, Part.RELEASE})
 class ControllersIT {
 
     private static final int FIRST = 101;

@@ -2,6 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.testcontainers.DockerClientFactory;
@@ -12,6 +14,7 @@ import org.testcontainers.DockerClientFactory;
         matches = "true",
         disabledReason =
                 "only where REQUIRE_DOCKER=true asks for an engine; tests of containers are skipped without one")
+@RunsIn({Part.CI, Part.RELEASE})
 class EngineIT {
 
     @Test

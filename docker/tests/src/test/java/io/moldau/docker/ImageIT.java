@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.Capability;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 
 /// One container of the image, as `docker run` makes it, in a quarter of a gibibyte and with a root that is read-only.
 @Testcontainers(disabledWithoutDocker = true)
+@RunsIn({Part.CI, Part.RELEASE})
 class ImageIT {
 
     private static final int STOPPED_BY_SIGTERM = 143;

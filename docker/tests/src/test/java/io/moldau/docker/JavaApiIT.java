@@ -2,6 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// japicmp compares the Java API with that of each release. This module is the first to see all of it.
 /// `-Dmoldau.api.store=COMMIT` stores the present API as a release.
+@RunsIn({Part.CI, Part.RELEASE})
 class JavaApiIT {
 
     private static final Path RELEASES = Checkout.DOCKER.resolve("tests/src/test/api");

@@ -2,6 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The runtime of the image has every module of the JDK that a class of the distribution names.
+@RunsIn({Part.CI, Part.RELEASE})
 class JavaModulesIT {
 
     /// Of a part of Micrometer that looks at applications with windows.

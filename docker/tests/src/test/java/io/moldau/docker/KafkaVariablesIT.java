@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 
 /// The image in the place of one of Kafka's. `ImageVariablesTest` has the mapping of each variable.
 @Testcontainers(disabledWithoutDocker = true)
+@RunsIn({Part.CI, Part.RELEASE})
 class KafkaVariablesIT {
 
     private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";

@@ -2,7 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the `sh` blocks of a page in order, as they are written.
+@RunsIn({Part.CI, Part.RELEASE})
 class ManualIT {
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\\n(.*?)^```");
@@ -37,7 +39,7 @@ class ManualIT {
     }
 
     @Test
-    @LongForm(shortForm = "theReadme")
+    @RunsIn(Part.RELEASE)
     void theRunbook() throws Exception {
         String output = run(RUNBOOK, """
                 echo "records: $(moldau consume orders --from-beginning -e | sort -un | wc -l)"

@@ -2,7 +2,8 @@ package io.moldau.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Maven projects outside this build run the README's examples with the README's dependencies.
 @Timeout(1200)
+@RunsIn({Part.CI, Part.RELEASE})
 class OtherProjectsIT {
 
     private static final Path PROJECTS = Checkout.DOCKER.resolve("tests/src/test/projects");
@@ -69,7 +71,7 @@ class OtherProjectsIT {
     }
 
     @Test
-    @LongForm(shortForm = "junit6")
+    @RunsIn(Part.RELEASE)
     void junit5() throws Exception {
         build("plain", "junit.version");
     }
@@ -85,7 +87,7 @@ class OtherProjectsIT {
     }
 
     @Test
-    @LongForm(shortForm = "springBoot3")
+    @RunsIn(Part.RELEASE)
     void springBoot4() throws Exception {
         build("spring-boot-4", "spring.boot4.version");
     }

@@ -8,6 +8,8 @@ import io.moldau.log.store.StoreContract;
 import io.moldau.log.store.StoreException;
 import io.moldau.log.store.StoreException.Kind;
 import io.moldau.log.store.StoreSettings;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Against SeaweedFS.
+@RunsIn(Part.CI)
 class S3StoreTest extends StoreContract {
 
     private static SeaweedFs server;

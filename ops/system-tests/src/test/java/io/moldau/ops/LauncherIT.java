@@ -3,6 +3,8 @@ package io.moldau.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The command a person types: what it prints, how it stops, what it refuses and with which exit status.
+@RunsIn({Part.CI, Part.OPERATIONS})
 class LauncherIT {
 
     private static final int STOPPED_BY_SIGTERM = 143;

@@ -1,9 +1,10 @@
 package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.metadata.quota.QuotaKey;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.message.ProduceRequestData.PartitionProduceData;
 import io.moldau.wire.message.ProduceRequestData.TopicProduceData;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A client that wants ten times its quota, and does not keep to the waits it is told, beside one that sends small
 /// records at a steady pace. What the second one notices is measured by turns with the first one at work and at
 /// rest, since machines have moods.
+@RunsIn(Part.UNIT)
 class QuotaFairnessTest {
 
     private static final int ROUNDS = 12;
@@ -40,7 +42,6 @@ class QuotaFairnessTest {
 
     @Test
     void aGreedyClientDoesNotSlowOthersDown() throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
         try (var node = new DataNode(directory);
                 var steady = new RawClient(node.address(), "steady")) {
             node.createTopic("t", 1 + GREEDY_CONNECTIONS);

@@ -21,6 +21,8 @@ import io.moldau.broker.sasl.SaslExchange.Success;
 import io.moldau.broker.sasl.SaslExchange.Work;
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.TestKdc;
 import java.io.Closeable;
 import java.io.IOException;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Both ends of GSSAPI talk to each other in this process, with tickets of a real KDC.
+@RunsIn(Part.CI)
 class KerberosTest {
 
     private static final String CONFIGURATION = "java.security.krb5.conf";

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.quorum.Voter;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Fixed voters that become dynamic, and voters that miss changes of the quorum, on real Ratis.
+@RunsIn({Part.VERIFY, Part.RAFT})
 class ChangingVotersTest {
 
     private static final int SHORT_SEEDS = 1;
@@ -133,7 +135,7 @@ class ChangingVotersTest {
     }
 
     @Test
-    @LongForm(shortForm = "theVotersChangeOnceAllHaveDroppedTheSetting")
+    @RunsIn(Part.RAFT)
     void aLostDiskDuringTheConversionIsRefilledBeforeItVotes() throws Exception {
         quorum.founded().stop(List.of(1, 3));
         quorum.wipe(List.of(3));

@@ -2,6 +2,8 @@ package io.moldau.metadata.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -13,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs [OperatorDay]s. `-Dmoldau.long=true` or `-Dmoldau.operator.seeds=N` runs more of them,
 /// `-Dmoldau.seed=N` one.
+@RunsIn({Part.VERIFY, Part.RAFT})
 class OperatorFaultsTest {
 
     private static final int SHORT_SEEDS = 2;

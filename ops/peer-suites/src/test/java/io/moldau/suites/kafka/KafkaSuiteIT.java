@@ -3,6 +3,8 @@ package io.moldau.suites.kafka;
 import io.moldau.suites.Outcome;
 import io.moldau.suites.Outcome.Status;
 import io.moldau.suites.SuiteRun;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /// Apache Kafka's integration tests, as published, against nodes of Moldau. `kafka.txt` lists the exceptions.
+@RunsIn(Part.KAFKA_SUITE)
 class KafkaSuiteIT {
     private static final int STACK_FRAMES = 40;
     private static final Duration PATIENCE = Duration.ofMinutes(10);

@@ -7,6 +7,8 @@ import io.moldau.suites.Outcome;
 import io.moldau.suites.SuiteNode;
 import io.moldau.suites.SuiteRun;
 import io.moldau.testing.FreePorts;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// librdkafka's tests in their quick mode, each against three fresh brokers. `librdkafka.txt` lists the exceptions.
+@RunsIn(Part.LIBRDKAFKA_SUITE)
 class LibrdkafkaSuiteIT {
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final int BROKERS = 3;

@@ -16,6 +16,8 @@ import io.moldau.metadata.message.ForwardRequest;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
 import io.moldau.wire.message.ConsumerGroupHeartbeatResponseData;
 import io.moldau.wire.message.CreateTopicsRequestData;
@@ -52,7 +54,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nobody gets past the ACLs: every API by senders without the right, beside the answers of Apache Kafka 4.4.0,
@@ -318,7 +319,7 @@ class AccessTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.PARITY)
     void theReferenceStillAnswersWhatIsWrittenDown(@TempDir Path folder) throws Exception {
         try (var node = ReferenceNode.start(folder, SETTINGS)) {
             String listeners = Files.readAllLines(folder.resolve("server.properties")).stream()

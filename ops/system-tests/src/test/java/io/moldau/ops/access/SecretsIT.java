@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.broker.tls.TestAuthority;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Passwords that can be recognised go into a node by every way there is, and come out by none: not by its log at the
 /// finest level, its metrics, its HTTP interface, its descriptions of settings or its errors.
+@RunsIn({Part.CI, Part.CLIENTS})
 class SecretsIT {
 
     /// What all of them have in them.

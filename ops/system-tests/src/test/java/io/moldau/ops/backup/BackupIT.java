@@ -10,6 +10,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes are backed up under transactional load and destroyed. Each transaction writes its number to every
 /// partition and commits the group's offset behind it, so a torn one or a group out of step shows.
+@RunsIn({Part.CI, Part.BACKUP})
 class BackupIT {
     private static final List<TopicPartition> PARTITIONS = IntStream.range(0, 3)
             .mapToObj(index -> new TopicPartition("t", index))

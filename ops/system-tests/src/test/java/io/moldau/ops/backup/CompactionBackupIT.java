@@ -9,7 +9,8 @@ import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `__consumer_offsets` is compacted all the time while backups are taken.
+@RunsIn(Part.BACKUP)
 class CompactionBackupIT {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final String DELETED = "deleted-group";
@@ -42,7 +44,6 @@ class CompactionBackupIT {
     private final AtomicLong committed = new AtomicLong();
 
     @Test
-    @LongForm(shortForm = "BackupIT")
     void offsetsSurviveAndAGroupWhoseTombstoneIsGoneStaysDeleted() throws Exception {
         long before;
         long after;

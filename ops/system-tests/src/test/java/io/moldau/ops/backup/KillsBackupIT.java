@@ -6,7 +6,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node is killed during a backup, and another during the restore. Each goes on by itself after its restart.
+@RunsIn(Part.BACKUP)
 class KillsBackupIT {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final int TRANSACTIONS = 30;
@@ -38,7 +40,6 @@ class KillsBackupIT {
     private Path folder;
 
     @Test
-    @LongForm(shortForm = "BackupIT")
     void bothResume() throws Exception {
         List<String> committed = backUp();
         assertThat(Ran.command("backup", "prune", "--keep-days", "0", "--url", url())

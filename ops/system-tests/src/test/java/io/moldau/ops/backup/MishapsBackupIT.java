@@ -10,7 +10,8 @@ import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A store that is unmounted or corrupt, and a clock that was wrong. Each test begins with one node and one cut.
+@RunsIn({Part.CI, Part.BACKUP})
 class MishapsBackupIT {
     private static final int LARGE = 900_000;
 
@@ -86,7 +88,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void aCorruptTopicCanBeLeftOut() throws Exception {
         corruptLargestPiece();
         replaceNode();
@@ -99,7 +101,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void aCutFromAClockThatWasAheadNeitherHidesLaterCutsNorStopsTheSchedule() throws Exception {
         Path cuts = store().resolve("cuts");
         Path file = largest(cuts);
@@ -127,7 +129,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void aRestoreThatStoppedHalfwayGoesOnAfterARestart() throws Exception {
         for (int i = 1; i <= 3; i++) {
             produce("small", LARGE + i);
@@ -149,7 +151,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void aDefaultQuotaSlowsABackupWithoutFailingIt() throws Exception {
         Ran.command("topics", "create", "table", "--config", "cleanup.policy=compact", "-b", servers)
                 .succeeded();
@@ -162,7 +164,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void ofTwoClustersInOneStoreTheNamedOneIsRestored() throws Exception {
         Path cuts = store().resolve("cuts");
         String first = cuts.relativize(largest(cuts)).getName(0).toString();
@@ -194,7 +196,7 @@ class MishapsBackupIT {
     }
 
     @Test
-    @LongForm(shortForm = "BackupIT")
+    @RunsIn(Part.BACKUP)
     void theMetricsOfTheStoreAgreeWithItsFiles() throws Exception {
         List<Long> sizes;
         try (Stream<Path> files = Files.walk(store())) {

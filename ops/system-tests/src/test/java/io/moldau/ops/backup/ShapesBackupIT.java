@@ -9,6 +9,8 @@ import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is not a plain log: tiered records, a log start inside a batch, and rights.
+@RunsIn({Part.CI, Part.BACKUP})
 class ShapesBackupIT {
     private static final TopicPartition TIERED = new TopicPartition("tiered", 0);
     private static final TopicPartition TRIMMED = new TopicPartition("trimmed", 0);

@@ -8,7 +8,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three skewed brokers and a fourth, under load.
-@LongForm(shortForm = "BalancerSimulationTest")
+@RunsIn(Part.BALANCE)
 class BalanceIT {
 
     private static final List<String> TOPICS = List.of("bulk", "steady", "hot");

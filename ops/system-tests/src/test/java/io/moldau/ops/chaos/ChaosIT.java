@@ -10,6 +10,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.net.Network;
 import io.moldau.ops.chaos.net.NetworkNamespaces;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The short form runs always. `-Dmoldau.long=true` runs the others too, `-Dmoldau.chaos.subject=reference` runs them
 /// against Apache Kafka and `both` against both, `-Dmoldau.chaos.rounds=N` changes the number of rounds, and
 /// `-Dmoldau.seed=N` repeats the faults of a run.
+@RunsIn({Part.CI, Part.FAILOVER})
 class ChaosIT {
 
     @TempDir
@@ -54,16 +57,16 @@ class ChaosIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.FAILOVER)
     void killsOfTheBusiestBroker(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         kills(subject, "kills of the busiest broker", Target.BUSIEST);
     }
 
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.FAILOVER)
     void killsOfBrokerAndActiveController(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         kills(subject, "kills of broker and active controller", Target.ACTIVE_CONTROLLER);
     }
 
@@ -87,8 +90,8 @@ class ChaosIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 180, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.CHAOS)
     void mixedFaults(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         var settings = RunSettings.of("mixed faults", ChaosOptions.seed(), ChaosOptions.partitions(30));
         try (var network = new Network();
                 var cluster = ClusterProcesses.start(
@@ -107,8 +110,8 @@ class ChaosIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.FAILOVER)
     void isolation(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         assumeTrue(NetworkNamespaces.possible(), "needs Linux, root and ip");
         var settings = RunSettings.of("isolation", ChaosOptions.seed(), ChaosOptions.partitions(30));
         try (var namespaces = NetworkNamespaces.open();

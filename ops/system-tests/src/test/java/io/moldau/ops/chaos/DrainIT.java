@@ -10,7 +10,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.ops.upgrade.PacedLoad;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Brokers are drained, removed and stopped by the commands, under acks=all load.
+@RunsIn(Part.BALANCE)
 class DrainIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -49,7 +51,6 @@ class DrainIT {
     }
 
     @Test
-    @LongForm(shortForm = "SaslClusterIT")
     void aDrainEndsThroughAControllerFailover() throws Exception {
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
                 .controllers(101, 102, 103)
@@ -109,7 +110,6 @@ class DrainIT {
     }
 
     @Test
-    @LongForm(shortForm = "BrokerModesTest")
     void ofThreeNodesThatAskAtOnceOnlyOneStops() throws Exception {
         try (var cluster = ClusterProcesses.start(
                         ClusterPlan.of(Subject.MOLDAU, folder).combined(3));

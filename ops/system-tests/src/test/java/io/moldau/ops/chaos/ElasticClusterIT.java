@@ -11,7 +11,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
 import io.moldau.testing.FreePorts;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters of processes that grow and shrink by the manual's commands, under acks=all load and ten changes of the
 /// metadata a second.
+@RunsIn(Part.BALANCE)
 class ElasticClusterIT {
 
     private static final String TOPIC = "orders";
@@ -53,7 +55,6 @@ class ElasticClusterIT {
     }
 
     @Test
-    @LongForm(shortForm = "JoiningTest")
     void oneNodeGrowsToFiveControllersAndFourBrokersAndShrinksToThree() throws Exception {
         start(1, "");
         String join = "--join " + controller(1);
@@ -90,7 +91,6 @@ class ElasticClusterIT {
     }
 
     @Test
-    @LongForm(shortForm = "ChangingVotersTest")
     void fixedVotersBecomeDynamicAndAreReplaced() throws Exception {
         String voters =
                 IntStream.of(1, 2, 3).mapToObj(id -> id + "@" + controller(id)).collect(Collectors.joining(","));
@@ -124,7 +124,6 @@ class ElasticClusterIT {
 
     /// With the settings of `docker/kubernetes`. A StatefulSet starts and stops its pods in parallel.
     @Test
-    @LongForm(shortForm = "JoiningTest")
     void theReplicaCountOfAStatefulSetIsEnough() throws Exception {
         String bootstrap = "-o controller.quorum.bootstrap.servers=" + controllers(100, 101, 102);
         IntConsumer pod = id -> start(

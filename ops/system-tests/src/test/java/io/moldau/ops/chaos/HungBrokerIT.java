@@ -9,7 +9,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.ops.upgrade.PacedLoad;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node is paused with SIGSTOP under acks=all load. The session timeout is too long to explain the failover.
-@LongForm(shortForm = "SimulationTest")
+@RunsIn(Part.BALANCE)
 class HungBrokerIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -1,11 +1,12 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What many partitions cost the controllers: making them, a snapshot of them, a new broker that learns of them, and
 /// the failover of the active controller. It prints figures and judges only that everything arrived.
+@RunsIn(Part.BENCH_SCALE)
 class MetadataScaleIT {
 
     private static final int PARTITIONS_OF_EACH = 10;
@@ -45,7 +47,6 @@ class MetadataScaleIT {
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void manyPartitions(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         int given = ChaosOptions.partitions(0);
         for (int partitions : given == 0 ? new int[] {1_000, 100_000} : new int[] {given}) {
             measure(subject, partitions);

@@ -1,12 +1,13 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.Faults.Target;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.transaction.MixedTransactions;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// checker then looks for what isolation forbids.
 ///
 /// The options are those of [ChaosIT].
+@RunsIn({Part.CI, Part.TRANSACTIONS})
 class MixedTransactionsIT {
 
     private static final int CLIENTS = 4;
@@ -51,8 +53,8 @@ class MixedTransactionsIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 180, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.TRANSACTIONS)
     void manyKills(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         var settings = settings("mixed transactions");
         try (var cluster = ClusterProcesses.start(CoordinatorFaults.plan(subject, folder));
                 var run = new ChaosRun(cluster, settings);

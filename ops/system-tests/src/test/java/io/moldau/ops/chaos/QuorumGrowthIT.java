@@ -1,12 +1,13 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Three brokers under load, while their controllers go from one to three to five and back to three.
+@RunsIn(Part.BALANCE)
 class QuorumGrowthIT {
 
     private static final Duration JOIN = Duration.ofSeconds(90);
@@ -35,7 +37,6 @@ class QuorumGrowthIT {
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void controllersComeAndGo(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         var settings = RunSettings.of("1 to 3 to 5 to 3 controllers", ChaosOptions.seed(), ChaosOptions.partitions(30));
         var plan = ClusterPlan.of(subject, folder)
                 .controllers(101, 102, 103, 104, 105)

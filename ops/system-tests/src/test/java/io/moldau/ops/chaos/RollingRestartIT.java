@@ -1,11 +1,12 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every node of five is stopped in order and started again, one after the other, twice, under load.
+@RunsIn(Part.FAILOVER)
 class RollingRestartIT {
 
     @TempDir
@@ -24,7 +26,6 @@ class RollingRestartIT {
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void nobodyNotices(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         var settings = RunSettings.of("rolling restart", ChaosOptions.seed(), ChaosOptions.partitions(50));
         var plan = ClusterPlan.of(subject, folder).combined(3).brokers(4, 5);
         try (var cluster = ClusterProcesses.start(plan);

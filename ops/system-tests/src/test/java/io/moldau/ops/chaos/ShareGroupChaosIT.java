@@ -1,11 +1,11 @@
 package io.moldau.ops.chaos;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.share.ShareRun;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// brokers are killed. Its history and its dead letters are checked record by record.
 ///
 /// The options are those of [ChaosIT].
-@LongForm(shortForm = "SimulationTest")
+@RunsIn(Part.GROUPS)
 class ShareGroupChaosIT {
     @TempDir
     private Path folder;
@@ -35,7 +35,6 @@ class ShareGroupChaosIT {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void strictDeliveryCount() throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         run(Subject.MOLDAU, true);
     }
 

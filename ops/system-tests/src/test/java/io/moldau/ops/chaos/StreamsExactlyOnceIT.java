@@ -1,7 +1,6 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.Faults.Target;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
@@ -11,7 +10,8 @@ import io.moldau.ops.chaos.streams.StreamsInput;
 import io.moldau.ops.chaos.streams.StreamsOutput;
 import io.moldau.ops.chaos.streams.StreamsPrograms;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// count, join and sum comes out as if nothing had happened.
 ///
 /// The options are those of [ChaosIT]; `-Dmoldau.chaos.rounds=N` asks for N kills.
-@LongForm(shortForm = "MixedTransactionsIT")
+@RunsIn(Part.GROUPS)
 class StreamsExactlyOnceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
@@ -48,7 +48,6 @@ class StreamsExactlyOnceIT {
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void streamsProtocol(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         killBrokers(subject, "streams");
     }
 

@@ -1,18 +1,18 @@
 package io.moldau.ops.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.transaction.TransactionalCopy;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// and no transaction is left open.
 ///
 /// The options are those of [ChaosIT].
+@RunsIn(Part.EXACTLY_ONCE)
 class TransactionCopyIT {
 
     private static final int PARTITIONS = 6;
@@ -35,7 +36,6 @@ class TransactionCopyIT {
     @ParameterizedTest
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void fewFaults(Subject subject) throws Exception {
         var settings = settings("transactional copy, short");
         try (var cluster = ClusterProcesses.start(plan(subject));
@@ -56,7 +56,6 @@ class TransactionCopyIT {
     @MethodSource(ChaosOptions.SUBJECTS)
     @Timeout(value = 180, unit = TimeUnit.MINUTES)
     void manyKills(Subject subject) throws Exception {
-        assumeTrue(ChaosOptions.LONG, "a long run");
         var settings = settings("transactional copy");
         try (var cluster = ClusterProcesses.start(plan(subject));
                 var run = new ChaosRun(cluster, settings);

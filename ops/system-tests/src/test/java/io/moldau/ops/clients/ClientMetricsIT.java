@@ -9,7 +9,8 @@ import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.reference.Tool;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Metrics that real clients push, asked for by Apache Kafka's own tool, and told by the node (KIP-714).
+@RunsIn({Part.CI, Part.CLIENTS})
 class ClientMetricsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -145,7 +147,7 @@ class ClientMetricsIT {
     }
 
     @Test
-    @LongForm(shortForm = "theJavaClientsMetricsAreTold")
+    @RunsIn(Part.CLIENTS)
     void librdkafkasMetricsAreTold() throws Exception {
         ClientScript.currentPython("metrics_push.py").run(bootstrap, "rdkafka");
         assertThat(scrape().contains(

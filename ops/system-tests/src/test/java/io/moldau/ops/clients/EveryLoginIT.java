@@ -7,7 +7,8 @@ import io.moldau.broker.tls.TestAuthority;
 import io.moldau.ops.json.Json;
 import io.moldau.ops.node.Logins;
 import io.moldau.ops.node.NodeProcess;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every client library logs in by everything, and each connection stays in use while several sessions end: no record
 /// may be lost. What a library cannot do stands in [#KNOWN] with the reason, and nothing else may fail.
-@LongForm(shortForm = "SaslClusterIT")
+@RunsIn(Part.CLIENTS)
 class EveryLoginIT {
 
     static final String TLS = "TLS";

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.SharedNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's own Java client: administration, every codec, groups and offsets.
 @ExtendWith(SharedNode.class)
+@RunsIn({Part.CI, Part.CLIENTS})
 class JavaClientIT {
 
     private static final String RUN =

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.SharedNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// kcat, the command-line client that the README tells people to try first.
 @ExtendWith(SharedNode.class)
+@RunsIn({Part.CI, Part.CLIENTS})
 class KcatIT {
 
     private static final String RUN =

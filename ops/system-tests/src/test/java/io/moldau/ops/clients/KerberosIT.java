@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.TestKdc;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes, both brokers and controllers, that nobody enters without a ticket of a real KDC: not clients, and not the
 /// other node.
+@RunsIn({Part.CI, Part.CLIENTS})
 class KerberosIT {
 
     private static final String CONFIGURATION = "java.security.krb5.conf";

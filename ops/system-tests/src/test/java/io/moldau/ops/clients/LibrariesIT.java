@@ -2,7 +2,8 @@ package io.moldau.ops.clients;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.SharedNode;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -10,12 +11,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Client libraries of other makers; each script in `src/test/resources/clients` is one library's checks.
 @ExtendWith(SharedNode.class)
+@RunsIn({Part.CI, Part.CLIENTS})
 class LibrariesIT {
 
     private final String run = Long.toString(ProcessHandle.current().pid(), 36);
 
     @TestFactory
-    @LongForm(shortForm = "currentConfluentKafka")
+    @RunsIn(Part.CLIENTS)
     List<DynamicTest> confluentKafka(Broker broker) {
         return ClientScript.python("confluent_kafka", "confluent_checks.py").tests(broker, "confluent-" + run);
     }

@@ -2,14 +2,15 @@ package io.moldau.ops.clients;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.NodeProcess;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Records and committed offsets of every library are found again after kill -9, and after a clean stop.
-@LongForm(shortForm = "KillIT")
+@RunsIn(Part.CLIENTS)
 class RestartIT {
 
     @Test

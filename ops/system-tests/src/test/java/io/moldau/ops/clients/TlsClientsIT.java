@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.tls.TestAuthority;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Client libraries and our own commands, over TLS, to a node that wants to see everybody's certificate.
+@RunsIn({Part.CI, Part.CLIENTS})
 class TlsClientsIT {
 
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=authority");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,15 +16,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three transactional producers do the same to the reference and to a node of ours: commit, abort, fence each other,
 /// time out, commit offsets. What they are told and what consumers then see, offsets and errors included, is the same.
 ///
 /// Long form only: the parity gate and the test of this name in `transactions` compare transactions too.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@RunsIn(Part.PARITY)
 class TransactionParityIT {
 
     private static final List<String> SETTINGS = List.of(

@@ -6,6 +6,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.reference.Tool;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,14 +17,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka's tools for clusters, against three nodes that are brokers and controllers, through brokers and, where
 /// a tool can do so, through controllers.
 ///
 /// `-Dmoldau.chaos.subject=reference` asks the reference the same.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.PARITY)
 class ClusterToolsIT {
 
     private static final String TOOLS = "org.apache.kafka.tools.";

@@ -7,6 +7,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `moldau quorum`, as a person types it, against one controller and one broker that are joined by
 /// another controller.
+@RunsIn({Part.CI, Part.OPERATIONS})
 class QuorumCommandIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -14,6 +14,8 @@ import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.Logins;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -60,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes whose listeners, for clients, brokers and controllers, all want TLS and a login, and where nobody may do
 /// what no rule allows. Brokers log in at each other by SCRAM and at controllers by PLAIN.
+@RunsIn({Part.CI, Part.CLIENTS})
 class SaslClusterIT {
 
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=authority");

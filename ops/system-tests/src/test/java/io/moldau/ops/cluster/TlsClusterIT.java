@@ -6,7 +6,8 @@ import io.moldau.broker.tls.TestAuthority;
 import io.moldau.common.Endpoint;
 import io.moldau.ops.AdministeredNode;
 import io.moldau.ops.node.ThreeNodes;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with everything on TLS: clients, replication, controllers and the messages of their quorum. Everybody
 /// shows a certificate.
-@LongForm(shortForm = "SaslClusterIT")
+@RunsIn(Part.CLIENTS)
 class TlsClusterIT {
 
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=authority");

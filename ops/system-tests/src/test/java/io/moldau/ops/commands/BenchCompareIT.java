@@ -1,12 +1,12 @@
 package io.moldau.ops.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.node.NodeProcess;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `moldau bench compare` with Moldau as its own peer.
+@RunsIn({Part.CI, Part.BENCH})
 class BenchCompareIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,7 +25,7 @@ class BenchCompareIT {
     private Path folder;
 
     @Test
-    @LongForm(shortForm = "whatCannotBeMeasuredIsToldAndTheRestGoesOn")
+    @RunsIn(Part.BENCH)
     void bothGetTheSameLoadAndEveryRoundIsTold() throws Exception {
         Path out = folder.resolve("result.json");
         String peer = NodeProcess.launcher()
@@ -74,7 +75,7 @@ class BenchCompareIT {
     }
 
     @Test
-    @LongForm(shortForm = "whatCannotBeMeasuredIsToldAndTheRestGoesOn")
+    @RunsIn(Part.BENCH)
     void clustersOfBothAreMeasuredWarmAndInTheirFirstMinute() throws Exception {
         List<String> cells = List.of("replicated", "replicated-max", "backlog", "replicated-idle", "replicated-tls");
         String peer = NodeProcess.launcher()
@@ -120,8 +121,8 @@ class BenchCompareIT {
     }
 
     @Test
+    @RunsIn(Part.BENCH)
     void everyCellHasFigures() throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
 
         Launch launch = Launch.of(
                 folder,

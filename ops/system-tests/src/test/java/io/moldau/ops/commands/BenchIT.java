@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +17,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `moldau bench` against a node, and what it says against what the node has.
+@RunsIn({Part.CI, Part.BENCH})
 class BenchIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,7 +65,7 @@ class BenchIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.BENCH)
     void allThreeInATopicOfItsOwn() throws Exception {
         try (var node = NodeProcess.start(folder.resolve("data"));
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {

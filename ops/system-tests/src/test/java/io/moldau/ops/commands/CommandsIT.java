@@ -3,6 +3,8 @@ package io.moldau.ops.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every command against one node. The short form launches only some, the long form all.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RunsIn({Part.CI, Part.OPERATIONS})
 class CommandsIT {
 
     private Path folder;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.Tool;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Log levels of a node that runs, changed by `moldau configs` and by Apache Kafka's own tool.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RunsIn({Part.CI, Part.OPERATIONS})
 class LogLevelsIT {
 
     private Path folder;
@@ -64,7 +66,7 @@ class LogLevelsIT {
     }
 
     @Test
-    @LongForm(shortForm = "aPackageIsMadeTalkativeAndQuietAgain")
+    @RunsIn(Part.OPERATIONS)
     void apacheKafkasToolDoesTheSame() throws Exception {
         assertThat(configs("--describe").succeeds()).contains("root=INFO", "io.moldau.broker.Node=INFO");
         configs("--alter", "--add-config", "io.moldau.ops.AdministeredNode=WARN")

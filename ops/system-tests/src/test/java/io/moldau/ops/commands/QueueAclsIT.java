@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.TestNode;
 import io.moldau.ops.cli.Tool;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The queue commands name the permission that a principal lacks, and change nothing without it.
 @Timeout(60)
+@RunsIn({Part.CI, Part.GROUPS})
 class QueueAclsIT {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

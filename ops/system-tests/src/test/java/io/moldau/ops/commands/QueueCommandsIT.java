@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.TestNode;
 import io.moldau.ops.cli.Tool;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Delayed jobs, share consumers and redrive, through the commands.
 @Timeout(60)
+@RunsIn({Part.CI, Part.GROUPS})
 class QueueCommandsIT {
 
     private static TestNode node;

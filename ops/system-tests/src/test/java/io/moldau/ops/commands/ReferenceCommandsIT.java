@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,14 +23,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands about what only Apache Kafka has so far, against Apache Kafka: rights, users and transactions.
 ///
 /// Long form only: `CommandJsonTest` runs the same commands against a node of ours.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RunsIn(Part.PARITY)
 class ReferenceCommandsIT {
 
     private ReferenceNode node;

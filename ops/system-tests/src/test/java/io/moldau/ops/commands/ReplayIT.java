@@ -14,6 +14,8 @@ import io.moldau.ops.bench.load.Producing;
 import io.moldau.ops.bench.load.Sent;
 import io.moldau.ops.bench.load.Wire;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.Compression;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the load generators of `moldau bench compare` send and read, against Kafka's own consumer.
+@RunsIn({Part.CI, Part.BENCH})
 class ReplayIT {
 
     private static final int READY = 1;

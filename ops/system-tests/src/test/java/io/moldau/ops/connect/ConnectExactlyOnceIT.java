@@ -8,6 +8,8 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.transaction.TopicContents;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +25,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A file goes through a topic into another file, by a distributed worker of Kafka Connect with
 /// `exactly.once.source.support`, while a broker is killed, and the worker as well. No line is lost or there twice.
 ///
 /// `-Dmoldau.chaos.subject=reference` runs it against Apache Kafka.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.CLIENTS)
 class ConnectExactlyOnceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);

@@ -15,6 +15,8 @@ import io.moldau.ops.json.Json;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -54,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// only member hangs; a group of every other kind; and a producer at work. The long form leaves pictures in
 /// `target/console-screenshots`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RunsIn({Part.CI, Part.OPERATIONS})
 class ConsoleIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -16,6 +16,8 @@ import io.moldau.ops.cost.SystemCalls.Kind;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Preloaded;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.ProduceRequestData;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What produce and fetch requests cost a node in system calls and in garbage. Both are counts, so that a slow machine
 /// makes no difference: who makes the data path dearer hears of it here.
+@RunsIn({Part.CI, Part.BENCH})
 class RequestCostIT {
 
     private static final String TOPIC = "cost";

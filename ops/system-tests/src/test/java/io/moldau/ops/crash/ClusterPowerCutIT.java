@@ -10,7 +10,8 @@ import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -32,10 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// acknowledged is lost, moved or doubled in either case.
 ///
 /// `-Dmoldau.long=true` cuts a hundred times and fifty times, `-Dmoldau.chaos.rounds=N` as often as that says.
-@LongForm(shortForm = "PowerCutIT")
+@RunsIn(Part.POWER_LOSS)
 class ClusterPowerCutIT {
-
-    private static final boolean LONG = Boolean.getBoolean("moldau.long");
 
     @TempDir
     private Path folder;
@@ -49,14 +48,12 @@ class ClusterPowerCutIT {
     @Test
     @Timeout(value = 120, unit = TimeUnit.MINUTES)
     void oneOfThree() throws Exception {
-        assumeTrue(LONG, "a long run");
         cuts("power cuts of one of three", rounds(100), 0);
     }
 
     @Test
     @Timeout(value = 120, unit = TimeUnit.MINUTES)
     void allAtOnce() throws Exception {
-        assumeTrue(LONG, "a long run");
         cuts("power cuts of all three", 0, rounds(50));
     }
 

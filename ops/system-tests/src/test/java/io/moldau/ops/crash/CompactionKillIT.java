@@ -6,7 +6,8 @@ import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.Tool;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// dump tool finds the files sound.
 ///
 /// `-Dmoldau.long=true` kills a hundred times, and has more keys than the memory for them takes.
-@LongForm(shortForm = "CompactionModelTest")
+@RunsIn(Part.CRASH)
 class CompactionKillIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

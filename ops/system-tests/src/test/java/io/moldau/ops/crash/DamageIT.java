@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.chaos.check.ReplicaFiles;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node that refuses to start must name a file; somebody does what its message asks for: gives back what was damaged,
 /// or moves its metadata away, to have it from the others.
 /// `-Dmoldau.long=true` does fifty rounds, `-Dmoldau.rounds=N` so many.
+@RunsIn({Part.CI, Part.DISK_FAULTS})
 class DamageIT {
 
     private static final int ROUNDS = Integer.getInteger("moldau.rounds", Boolean.getBoolean("moldau.long") ? 50 : 1);

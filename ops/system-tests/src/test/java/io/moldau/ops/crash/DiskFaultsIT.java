@@ -13,6 +13,8 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.crash.DiskFaults.Call;
 import io.moldau.ops.crash.DiskFaults.Outcome;
 import io.moldau.ops.crash.DiskFaults.Rule;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// directory fails, or whose metadata can no longer be written, ends.
 ///
 /// `-Dmoldau.long=true` draws fifty faults.
+@RunsIn({Part.CI, Part.DISK_FAULTS})
 class DiskFaultsIT {
 
-    private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String METADATA = "__cluster_metadata";
     private static final String DIRECTORY = "data-2/";
@@ -77,8 +79,8 @@ class DiskFaultsIT {
 
     @Test
     @Timeout(value = 120, unit = TimeUnit.MINUTES)
+    @RunsIn(Part.DISK_FAULTS)
     void drawn() throws Exception {
-        assumeTrue(LONG, "a long run");
         long seed = seed();
         System.out.println("disk faults: seed " + seed);
         var random = new Random(seed);

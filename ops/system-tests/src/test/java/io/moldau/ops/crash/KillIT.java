@@ -1,6 +1,8 @@
 package io.moldau.ops.crash;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// kill -9 in mid-produce: with acks=all and an idempotent producer nothing acknowledged is lost, moved or doubled.
 ///
 /// `-Dmoldau.long=true` kills twenty times instead of twice.
+@RunsIn({Part.CI, Part.CRASH})
 class KillIT {
 
     private static final String TOPIC = "killed";

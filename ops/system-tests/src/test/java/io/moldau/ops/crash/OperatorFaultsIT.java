@@ -7,6 +7,8 @@ import io.moldau.ops.chaos.ChaosRun;
 import io.moldau.ops.chaos.Fault;
 import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The short form has one outage. `-Dmoldau.long=true` draws fifty days, or `-Dmoldau.chaos.rounds`, by
 /// `-Dmoldau.seed`. `-Dmoldau.days=CLONE,OUTAGE` names days that come first. A failure keeps the nodes' folders.
+@RunsIn({Part.CI, Part.OPERATOR})
 class OperatorFaultsIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

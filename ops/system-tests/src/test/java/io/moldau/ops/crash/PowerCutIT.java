@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// cut cuts.
 ///
 /// `-Dmoldau.long=true` cuts fifty times.
+@RunsIn({Part.CI, Part.CRASH})
 class PowerCutIT {
 
     private static final int ROUNDS = Boolean.getBoolean("moldau.long") ? 50 : 2;

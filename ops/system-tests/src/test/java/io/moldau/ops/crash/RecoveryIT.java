@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +25,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How long a node with many partitions needs after kill -9 until all of them take records again.
 ///
 /// `-Dmoldau.long=true` does it with 2,000 partitions and 5 GB beside Apache Kafka.
+@RunsIn({Part.CI, Part.BENCH})
 class RecoveryIT {
 
     private static final String TOPIC = "recovered";
@@ -51,7 +53,7 @@ class RecoveryIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.BENCH)
     void takesAtMostHalfOfTheReferencesTime(@TempDir Path folder) throws Exception {
         long ours;
         var data = folder.resolve("ours");

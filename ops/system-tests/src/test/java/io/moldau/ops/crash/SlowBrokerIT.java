@@ -9,7 +9,8 @@ import io.moldau.ops.crash.DiskFaults.Call;
 import io.moldau.ops.crash.DiskFaults.Outcome;
 import io.moldau.ops.crash.DiskFaults.Rule;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with the balancer's default settings, of which one gets 200 ms of delay on each fsync.
-@LongForm(shortForm = "BalancerSimulationTest")
+@RunsIn(Part.BALANCE)
 class SlowBrokerIT {
 
     private static final List<String> TOPICS = List.of("orders");

@@ -8,7 +8,8 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.crash.DiskFaults.Call;
 import io.moldau.ops.crash.DiskFaults.Outcome;
 import io.moldau.ops.crash.DiskFaults.Rule;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes with two log directories each, where records are flushed, and one directory of one node whose forces
 /// take seconds. Its followers leave the ISR, what it leads becomes slow and stays where it is, and all other
 /// partitions are as quick as before.
-@LongForm(shortForm = "DiskFaultsIT")
+@RunsIn(Part.BALANCE)
 class SlowDiskIT {
 
     private static final String TOPIC = "slow";

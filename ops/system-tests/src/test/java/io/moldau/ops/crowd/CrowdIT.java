@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The short form has a tenth of them. `-Dmoldau.long=true` has all, and the same at Apache Kafka, and prints how long
 /// the producer waited at both.
+@RunsIn({Part.CI, Part.LIMITS})
 class CrowdIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

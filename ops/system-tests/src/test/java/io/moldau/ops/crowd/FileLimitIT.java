@@ -3,6 +3,8 @@ package io.moldau.ops.crowd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node with more partitions and more connections than file descriptors: 600 of each under `ulimit -n 512`, and with
 /// `-Dmoldau.long=true` 20,000 partitions and 5,000 connections under 4,096.
+@RunsIn({Part.CI, Part.LIMITS})
 class FileLimitIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

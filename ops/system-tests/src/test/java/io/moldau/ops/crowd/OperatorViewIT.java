@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What an operator sees of a default node whose clients misbehave. A process of its own, because the JDK's HTTP server
 /// reads its limits once for each JVM.
+@RunsIn({Part.CI, Part.LIMITS})
 class OperatorViewIT {
 
     private static final int ADMIN_PORT = NodeProcess.freePort();

@@ -3,6 +3,8 @@ package io.moldau.ops.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.faults.Fault.Told;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dmoldau.fault=log-` stages those alone that have this in their names.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RunsIn({Part.CI, Part.OPERATIONS})
 class FaultsIT {
 
     private static final String ONLY = System.getProperty("moldau.fault", "");

@@ -3,18 +3,19 @@ package io.moldau.ops.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.reference.ReferenceNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The requests of [ProtocolFaults], sent to Apache Kafka: it answers with the codes that the table has.
 ///
 /// Long form only: it runs no code of ours.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.PARITY)
 class ReferenceFaultsIT {
 
     @Test

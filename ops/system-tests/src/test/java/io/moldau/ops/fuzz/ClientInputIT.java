@@ -6,6 +6,8 @@ import io.moldau.common.Errors;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.ops.client.RawClient;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.AddPartitionsToTxnRequestData;
 import io.moldau.wire.message.AddPartitionsToTxnResponseData;
 import io.moldau.wire.message.AlterPartitionReassignmentsRequestData;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Single inputs that a node must refuse or serve, and live.
 @Timeout(120)
+@RunsIn({Part.CI, Part.CLIENTS})
 class ClientInputIT {
 
     private static final String OFFSETS = "__consumer_offsets";

@@ -3,6 +3,8 @@ package io.moldau.ops.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.protocol.ApiKey;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node lives through hostile requests and settings, starts again on what it accepted, and serves a quiet client.
 /// `ops/docs/input.md` has the flags.
+@RunsIn({Part.CI, Part.CLIENTS})
 class NodeFuzzIT {
 
     private static final String MINUTES = "moldau.fuzz.minutes";
@@ -48,6 +51,7 @@ class NodeFuzzIT {
     @Test
     @EnabledIfSystemProperty(named = MINUTES, matches = "\\d+")
     @Timeout(value = 7, unit = TimeUnit.DAYS)
+    @RunsIn(Part.MANUAL)
     void forMinutes() throws Exception {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong(MINUTES));
         var pace = new Pace(Double.parseDouble(System.getProperty("moldau.fuzz.share", "1")));

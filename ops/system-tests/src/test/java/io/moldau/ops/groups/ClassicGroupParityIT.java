@@ -1,10 +1,10 @@
 package io.moldau.ops.groups;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.groups.GroupTalk.Member;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Stories of classic groups, told to Apache Kafka and to Moldau: every answer is the same, field by field, but for
 /// ids.
-@LongForm(shortForm = "ParityGateIT")
+@RunsIn(Part.PARITY)
 class ClassicGroupParityIT {
 
     private static final int INITIAL_DELAY_MS = 1_500;
@@ -91,7 +91,6 @@ class ClassicGroupParityIT {
 
     @Test
     void offsetsExpireAsTheReferences(@TempDir Path folder) throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
         var settings = new ArrayList<>(SETTINGS);
         settings.addAll(QUICK_EXPIRY);
         GroupStories.compare(folder, LONG_STORIES, settings);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// first, produced again to the topic, as both nodes allow a client of that name.
 ///
 /// `-Dmoldau.commits=N` writes so many.
+@RunsIn({Part.CI, Part.BENCH_SCALE})
 class CommittedOffsetsLoadIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

@@ -1,6 +1,8 @@
 package io.moldau.ops.groups;
 
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Stories of consumer groups (KIP-848), told to Apache Kafka and to Moldau: every answer is the
 /// same, field by field, but for the words of messages.
+@RunsIn({Part.CI, Part.PARITY})
 class ConsumerGroupParityIT {
 
     private static final List<String> SETTINGS = List.of(

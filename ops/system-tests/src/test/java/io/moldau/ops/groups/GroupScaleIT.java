@@ -1,14 +1,14 @@
 package io.moldau.ops.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.groups.ConsumerCrowd.Look;
 import io.moldau.ops.groups.ConsumerCrowd.Protocol;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// must when one comes or goes, and restarts one by one move none. The long form (`-Dmoldau.long=true`) has the
 /// restarts, and 200 consumers and 1,000 partitions with the reference beside Moldau; its figures are written to
 /// `target/group-scale.md`.
-@LongForm(shortForm = "ConsumerClientsTest")
+@RunsIn(Part.GROUPS)
 class GroupScaleIT {
 
     private static final List<String> SETTINGS = List.of(
@@ -99,7 +99,6 @@ class GroupScaleIT {
 
     @Test
     void twoHundredConsumersOfAThousandPartitions(@TempDir Path folder) throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
         var rows = new ArrayList<String>();
         for (var protocol : Protocol.values()) {
             try (var node = NodeProcess.start(folder.resolve("ours" + protocol), SETTINGS.toArray(String[]::new))) {

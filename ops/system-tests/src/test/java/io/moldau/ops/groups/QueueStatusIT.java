@@ -8,6 +8,8 @@ import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.QueueHeaders;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command, the console and the metrics agree on the records of a work queue whose partitions have three leaders.
+@RunsIn({Part.CI, Part.GROUPS})
 class QueueStatusIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's share consumers (KIP-932) on a node: what one has taken or rejected never comes again, what it gave back
 /// does, and nothing comes more often than the limit says.
+@RunsIn({Part.CI, Part.GROUPS})
 class ShareConsumerIT {
 
     private static final String TOPIC = "work";

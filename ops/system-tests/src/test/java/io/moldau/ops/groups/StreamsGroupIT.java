@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka Streams in a group of its own protocol (KIP-1071): the broker makes the topics and gives out the tasks, and
 /// counts stay exact while an instance goes and another one takes over.
+@RunsIn({Part.CI, Part.GROUPS})
 class StreamsGroupIT {
 
     private static final String APPLICATION = "counter";

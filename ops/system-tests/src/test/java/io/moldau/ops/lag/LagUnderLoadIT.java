@@ -8,7 +8,8 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.lag.Looks.Look;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nothing is compared with a tolerance. A node says when it began to look, and its answer says when it had ended: what
 /// it found lies between what the brute force found before the one and after the other. And an age is, to the
 /// millisecond, that of the record at the offset it was told for.
-@LongForm(shortForm = "GroupLagsTest")
+@RunsIn(Part.OPERATIONS)
 class LagUnderLoadIT {
 
     /// One topic with a replica on each node, and one most of whose partitions are not on the node that coordinates.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.api.data.RawClient;
 import io.moldau.common.Errors;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.DescribeConfigsRequestData;
@@ -26,7 +28,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Whatever clients grow, the node refuses at some point, goes on serving a quiet client, and starts again. The long
 /// form prints the rows of the table in `ops/docs/limits.md`.
+@RunsIn({Part.CI, Part.LIMITS})
 class MemoryLimitsIT {
     private static final Map<String, String> SMALL_HEAP = Map.of("MOLDAU_HEAP", "64m");
 
@@ -88,7 +90,7 @@ class MemoryLimitsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void smallRequestsThatDecodeToTooMuchAreRefused() {
         try (var node = new StrainedNode(SMALL_HEAP, folder)) {
             sendRequestsThatDecodeToTooMuch(node);
@@ -150,7 +152,7 @@ class MemoryLimitsIT {
 
     @ParameterizedTest
     @MethodSource("rows")
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void tenTimesTheLimitIsRefused(Growth growth, String heap) throws IOException {
         try (var node = new StrainedNode(heap.equals("default") ? Map.of() : Map.of("MOLDAU_HEAP", heap), folder);
                 var client = node.connect()) {
@@ -184,7 +186,7 @@ class MemoryLimitsIT {
 
     /// Records are never refused for it: segments grow instead.
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void aSegmentForEachBatchEndsAtTheShare() throws IOException {
         try (var node = new StrainedNode(SMALL_HEAP, folder);
                 var client = node.connect()) {
@@ -211,7 +213,7 @@ class MemoryLimitsIT {
 
     @ParameterizedTest
     @MethodSource("heaps")
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void aMillionProducerIds(Map<String, String> heap) throws IOException {
         try (var node = new StrainedNode(heap, folder);
                 var client = node.connect()) {
@@ -239,7 +241,7 @@ class MemoryLimitsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void connectionsAreRefusedBeforeTheHeapIsFull() throws IOException {
         try (var node = new StrainedNode(SMALL_HEAP, folder)) {
             long before = node.liveHeapBytes();
@@ -285,7 +287,7 @@ class MemoryLimitsIT {
 
     /// Followers fetch on the listener that producers use, and producers with acks=all wait for them.
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.LIMITS)
     void aFetchIsServedWhileProducersHoldAllRequestMemory() throws IOException {
         int budget = 100_000;
         try (var node = new StrainedNode(

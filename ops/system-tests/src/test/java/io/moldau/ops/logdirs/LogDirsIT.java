@@ -6,6 +6,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.crash.NumberedLoad;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// moved or doubled.
 ///
 /// `-Dmoldau.chaos.subject=reference` does the same to the reference.
+@RunsIn({Part.CI, Part.DISK_FAULTS})
 class LogDirsIT {
 
     private static final String TOPIC = "moving";

@@ -9,7 +9,8 @@ import io.moldau.ops.migration.MigratingCluster.Release;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Adopts clusters of Apache Kafka with the commands of `migration.md`, under clients that stay connected.
 @Timeout(900)
+@RunsIn({Part.CI, Part.MIGRATION})
 class AdoptIT {
 
     private static final boolean KILLED = true;
     private static final boolean STOPPED = false;
-    private static final String SHORT_FORM = "AdoptIT.oneNodeOf44Stopped";
 
     @TempDir
     private Path folder;
@@ -35,43 +36,43 @@ class AdoptIT {
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void oneNodeOf44Killed() throws Exception {
         adopt(Release.KAFKA_4_4, Layout.ONE_NODE, KILLED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void oneNodeOf39Stopped() throws Exception {
         adopt(Release.KAFKA_3_9, Layout.ONE_NODE, STOPPED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void oneNodeOf39Killed() throws Exception {
         adopt(Release.KAFKA_3_9, Layout.ONE_NODE, KILLED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void threeNodesOf44Stopped() throws Exception {
         adopt(Release.KAFKA_4_4, Layout.DYNAMIC_VOTERS, STOPPED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void threeNodesOf44Killed() throws Exception {
         adopt(Release.KAFKA_4_4, Layout.STATIC_VOTERS, KILLED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void threeNodesOf39Stopped() throws Exception {
         adopt(Release.KAFKA_3_9, Layout.SEPARATE_ROLES, STOPPED);
     }
 
     @Test
-    @LongForm(shortForm = SHORT_FORM)
+    @RunsIn(Part.MIGRATION)
     void threeNodesOf39Killed() throws Exception {
         adopt(Release.KAFKA_3_9, Layout.STATIC_VOTERS, KILLED);
     }
@@ -143,7 +144,7 @@ class AdoptIT {
     }
 
     @Test
-    @LongForm(shortForm = "AdoptCommandTest")
+    @RunsIn(Part.MIGRATION)
     void goesBackAfterBrokersHaveStartedWithoutTheirController() throws Exception {
         try (var cluster = new MigratingCluster(folder, Release.KAFKA_4_4, Layout.SEPARATE_ROLES);
                 var tenant = new Tenant(cluster)) {

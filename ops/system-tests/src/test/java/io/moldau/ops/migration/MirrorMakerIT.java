@@ -4,7 +4,8 @@ import io.moldau.ops.migration.MigratingCluster.Layout;
 import io.moldau.ops.migration.MigratingCluster.Release;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs MirrorMaker 2 with the file and the command of `migration.md`.
-@LongForm(shortForm = "AdoptIT.oneNodeOf44Stopped")
 @Timeout(900)
+@RunsIn(Part.MIGRATION)
 class MirrorMakerIT {
 
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Checkout;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +18,12 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs every [Script] against Apache Kafka and Moldau, and fails on a difference that `docs/parity.md` does not list.
+@RunsIn({Part.CI, Part.PARITY})
 class ParityGateIT {
 
     private static final Path LIST = Checkout.file("ops/docs/parity.md");
@@ -38,6 +40,7 @@ class ParityGateIT {
     }
 
     @TestFactory
+    @RunsIn(Part.PARITY)
     Stream<DynamicTest> threeNodes(@TempDir Path folder) throws IOException {
         return gate(3, folder);
     }
@@ -48,8 +51,6 @@ class ParityGateIT {
     }
 
     private Stream<DynamicTest> gate(int size, Path folder) throws IOException {
-        String sizes = System.getProperty("moldau.parity.nodes", Boolean.getBoolean("moldau.long") ? "1,3" : "1");
-        Assumptions.assumeTrue(List.of(sizes.split(",")).contains(Integer.toString(size)), "not selected");
         List<Script> scripts = selected();
         // One after the other: a plan takes the ports that are free when it is made.
         for (Subject subject : Subject.values()) {

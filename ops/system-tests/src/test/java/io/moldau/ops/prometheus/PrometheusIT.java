@@ -11,6 +11,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.clients.ClientTools;
 import io.moldau.ops.metrics.Dashboards;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Debian's Prometheus scrapes three nodes that clients use, and has values for every query of the dashboards; and the
 /// alert rules are sound.
+@RunsIn({Part.CI, Part.OPERATIONS})
 class PrometheusIT {
 
     /// Nothing of these happens in this test: a coordinator's partition would have to lose its replicas.

@@ -1,11 +1,12 @@
 package io.moldau.ops.prometheus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a scrape costs of a node with 10,000 partitions, as `moldau start` runs it. It prints figures, which are the
 /// machine's, and wants a scrape to take less than 150 ms in the median.
+@RunsIn(Part.BENCH)
 class ScrapeCostIT {
 
     private static final int PARTITIONS = 10_000;
@@ -38,7 +40,6 @@ class ScrapeCostIT {
 
     @Test
     void tenThousandPartitions() throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
         String url = "http://127.0.0.1:" + NodeProcess.freePort(27_500);
         try (var node = NodeProcess.start(folder.resolve("data"), "admin.listener=" + url)) {
             create(node);

@@ -15,7 +15,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.queue.LibrdkafkaWorkers.Acknowledging;
 import io.moldau.ops.queue.LibrdkafkaWorkers.Delivery;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,9 +39,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Delay, back-off, expiry, filters and dead letters on one node, with librdkafka's share consumer.
-@LongForm(shortForm = "QueueIT")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
+@RunsIn(Part.GROUPS)
 class LibrdkafkaQueueIT {
 
     private static final long HOUR_MS = 3_600_000;

@@ -14,7 +14,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.queue.LibrdkafkaWorkers.Acknowledging;
 import io.moldau.ops.queue.LibrdkafkaWorkers.Delivery;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,8 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Work queues with librdkafka's share consumer, while a leader or the members are killed.
-@LongForm(shortForm = "QueueIT")
 @Timeout(600)
+@RunsIn(Part.GROUPS)
 class LibrdkafkaQueueKillIT {
 
     private static final int DELAYED = Integer.getInteger("moldau.queue.delayed", 100_000);

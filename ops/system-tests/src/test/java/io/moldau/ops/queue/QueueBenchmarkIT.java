@@ -9,7 +9,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.queue.OrderRun.Trouble;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Measures work queues on nodes with the launcher's own heap and JVM options. It asserts the records and prints the
 /// figures. System properties that begin with `moldau.queue.` set the sizes.
-@LongForm(shortForm = "QueueIT")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@RunsIn(Part.BENCH_FEATURES)
 class QueueBenchmarkIT {
 
     private static final int ORDERED = Integer.getInteger("moldau.queue.ordered", 300_000);

@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Delay, back-off, expiry, filters and key order on one node. Only the long form asserts upper time bounds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@RunsIn({Part.CI, Part.GROUPS})
 class QueueIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("moldau.queue.patience", 60));

@@ -8,6 +8,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.metrics.Scrape;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The standby of a work queue, on three nodes whose memory share holds the due times of one large queue but not two.
 @Timeout(240)
+@RunsIn({Part.CI, Part.GROUPS})
 class QueueStandbyIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -4,20 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.Broker;
 import io.moldau.ops.node.SharedNode;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What people type at Apache Kafka's own tools works here, and prints what they expect.
 ///
 /// Long form only: the parity gate runs these tools too, but for VerifiableProducer.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @ExtendWith(SharedNode.class)
+@RunsIn(Part.PARITY)
 class CommandLineToolsIT {
 
     private static final String RUN =

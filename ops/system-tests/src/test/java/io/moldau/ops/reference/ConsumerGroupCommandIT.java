@@ -2,6 +2,8 @@ package io.moldau.ops.reference;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ToolParity.Command;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -9,7 +11,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka's ConsumerGroupCommand in all its options, and what ConfigCommand does for groups,
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// print the same, but for the wording of refusals.
 ///
 /// Long form only: the parity gate compares this tool with fewer options.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.PARITY)
 class ConsumerGroupCommandIT {
 
     private static final List<String> SETTINGS = List.of(

@@ -3,6 +3,8 @@ package io.moldau.ops.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The reference's dump tool reads every file that a node leaves behind, and finds nothing wrong with it.
+@RunsIn({Part.CI, Part.PARITY})
 class DumpLogSegmentsIT {
 
     private static final String DUMP = "org.apache.kafka.tools.DumpLogSegments";

@@ -4,6 +4,8 @@ import static io.moldau.ops.reference.ToolParity.command;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ToolParity.Command;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with three log directories, asked by the reference's tools to show them, to move replicas between them and
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Both nodes use the same paths, one after the other: the tools print directories in the order of their hashes.
 ///
 /// Long form only: the parity gate compares these tools with fewer options.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.PARITY)
 class LogDirToolsIT {
 
     private static final String TOPICS = "TopicCommand";

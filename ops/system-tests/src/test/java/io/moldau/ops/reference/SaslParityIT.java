@@ -3,6 +3,8 @@ package io.moldau.ops.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -24,11 +26,11 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logins of every kind and with every mistake, byte by byte, at Apache Kafka and at Moldau: both answer with the same
 /// codes, but for what is listed here. Only in the long form: the reference takes its time to start.
+@RunsIn(Part.PARITY)
 class SaslParityIT {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
@@ -71,7 +73,6 @@ class SaslParityIT {
             List.of("HANDSHAKE SCRAM-SHA-256", "AUTH garbage"));
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
     void loginsAreAnsweredAsByTheReference(@TempDir Path folder) throws Exception {
         int theirs = NodeProcess.freePort();
         int ours = NodeProcess.freePort();

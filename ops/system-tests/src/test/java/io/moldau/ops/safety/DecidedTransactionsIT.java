@@ -6,6 +6,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,14 +20,13 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transactions are committed while the only follower of `__transaction_state` is away, so their PrepareCommit records
 /// time out while the writes of other producers are rejected. When the follower is back, all of them must end.
 ///
 /// Only in the long form, because the coordinator's write timeout of 15 s is not a setting.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+@RunsIn(Part.SAFETY)
 class DecidedTransactionsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

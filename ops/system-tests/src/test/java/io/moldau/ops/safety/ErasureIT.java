@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What is deleted stays deleted, and what is to be kept forever stays. The node has a cleaner that looks often.
 @Timeout(300)
+@RunsIn({Part.CI, Part.SAFETY})
 class ErasureIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -2,18 +2,19 @@ package io.moldau.ops.safety;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which controllers may found a cluster, and what a start with other voters than the founding ones does.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class FoundingIT {
 
     private static final String VOTERS = "controller.quorum.voters";

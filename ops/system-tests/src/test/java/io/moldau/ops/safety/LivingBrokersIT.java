@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A running broker keeps its id and its partitions.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class LivingBrokersIT {
 
     @TempDir

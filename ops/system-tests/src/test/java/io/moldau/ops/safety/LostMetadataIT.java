@@ -10,7 +10,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A broker keeps its records while its controller is late, restored from an older copy, or has lost its disk.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@RunsIn({Part.CI, Part.SAFETY})
 class LostMetadataIT {
 
     private static final Duration SOON = Drill.SOON;
@@ -83,7 +85,7 @@ class LostMetadataIT {
     }
 
     @Test
-    @LongForm(shortForm = "aLateControllerCostsNoRecord")
+    @RunsIn(Part.SAFETY)
     void aRestoredControllerCostsNoRecord() throws Exception {
         write("old");
         controller.stop();

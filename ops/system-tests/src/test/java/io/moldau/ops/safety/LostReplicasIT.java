@@ -6,6 +6,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,11 +19,11 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The complete replicas of a partition outlive an empty one and a reassignment.
 @Timeout(600)
+@RunsIn({Part.CI, Part.SAFETY})
 class LostReplicasIT {
 
     private static final String TOPIC = "orders";
@@ -53,7 +55,7 @@ class LostReplicasIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.SAFETY)
     void aKilledLeaderDoesNotLeadAgainWithANewDisk() throws Exception {
         try (var drill = start(2)) {
             drill.write(TOPIC, 1, 2, 3);
@@ -77,7 +79,7 @@ class LostReplicasIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.SAFETY)
     void aReassignmentKeepsTheRemovedReplicaUntilTheOthersAreInSync() throws Exception {
         try (var drill = start(2)) {
             var admin = drill.cluster().view().admin();

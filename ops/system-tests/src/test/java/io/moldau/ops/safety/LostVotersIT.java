@@ -3,6 +3,8 @@ package io.moldau.ops.safety;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.chaos.cluster.AdminPages;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,12 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Fixed voters lose their disks. An empty voter helps no stale one to win and founds no second cluster.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class LostVotersIT {
 
     private static final int BROKER = 1;

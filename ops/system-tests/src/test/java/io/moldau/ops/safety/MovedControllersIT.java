@@ -4,17 +4,18 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.node.NodeProcess;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Controllers are restarted on other ports, with settings that name these.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class MovedControllersIT {
 
     @TempDir

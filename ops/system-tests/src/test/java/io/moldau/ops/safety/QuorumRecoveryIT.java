@@ -8,7 +8,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.cluster.Volumes;
 import io.moldau.ops.node.Ran;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Controllers are destroyed under acks=all load, and `moldau quorum recover` brings the cluster back.
-@LongForm(shortForm = "QuorumRecoveryTest")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class QuorumRecoveryIT {
     private static final String TOPIC = "orders";
     private static final int[] BROKERS = {1, 2, 3};

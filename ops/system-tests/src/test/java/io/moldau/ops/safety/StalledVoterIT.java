@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.crash.DiskFaults;
 import io.moldau.ops.crash.WatchedDisk;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -21,14 +23,13 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// One of three voters is down and the other follower's disk hangs, so only the leader can store a change.
-@EnabledIfSystemProperty(named = "moldau.long", matches = "true")
 @Timeout(600)
+@RunsIn(Part.SAFETY)
 class StalledVoterIT {
 
     /// Longer than the 3 s after which a leader sends entries again.

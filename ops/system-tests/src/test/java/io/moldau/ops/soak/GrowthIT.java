@@ -7,7 +7,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.client.RawClient;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The units take turns with one record each, so the work for a record is the same at both sizes unless the node walks
 /// through all units for it. More units would hide that if they also brought larger requests.
-@LongForm(shortForm = "RequestCostIT")
+@RunsIn(Part.BENCH_SCALE)
 class GrowthIT {
     private static final int UNITS = Integer.getInteger("moldau.growth.units", 200);
     private static final int FACTOR = 10;

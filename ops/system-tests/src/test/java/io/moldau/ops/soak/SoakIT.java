@@ -7,7 +7,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes as shipped, under a mixed load far past retention: nothing is lost, and nothing grows.
-@LongForm(shortForm = "TrendTest, for the judgement; ChaosIT, for lost records")
+@RunsIn(Part.SOAK)
 class SoakIT {
     private static final int MINUTES = Integer.getInteger("moldau.soak.minutes", 60);
     private static final Path TABLE = Path.of("target", "soak.tsv");

@@ -7,7 +7,8 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,13 +38,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A disk that runs full under load, of 120 MB: the node stays, and does all but take records of clients; those return
 /// by themselves when there is space, and nothing that was acknowledged is lost.
 ///
 /// `-Dmoldau.long=true` keeps the pressure up for ten minutes in each test.
+@RunsIn({Part.CI, Part.FULL_DISK})
 class FullDiskIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
@@ -413,7 +414,7 @@ class FullDiskIT {
     }
 
     @Test
-    @LongForm(shortForm = "aNodeTakesRecordsAgainWhenThereIsSpace")
+    @RunsIn(Part.FULL_DISK_CLUSTER)
     void oneOfThreeBrokersIsFullAndTheOthersLead() throws Exception {
         SmallVolume.assumePossible(folder);
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
@@ -456,7 +457,7 @@ class FullDiskIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "moldau.long", matches = "true")
+    @RunsIn(Part.FULL_DISK_CLUSTER)
     void oneOfThreeControllersIsFullAndTheOthersGoOn() throws Exception {
         SmallVolume.assumePossible(folder);
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)

@@ -6,6 +6,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.s3.SeaweedFs;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The distribution, with the SDK in `lib/s3`, keeps a tiered topic and its backup on an S3 server.
+@RunsIn({Part.CI, Part.TIER})
 class S3IT {
 
     private static final TopicPartition PARTITION = new TopicPartition("history", 0);

@@ -8,7 +8,8 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.s3.S3Store;
 import io.moldau.s3.SeaweedFs;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.File;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Measures a tiered topic with three replicas on SeaweedFS. It asserts the records and the local bound, and prints the
 /// times. `-Dmoldau.tier.gigabytes` sets the size.
-@LongForm(shortForm = "S3IT")
+@RunsIn(Part.BENCH_FEATURES)
 class TierBenchmarkIT {
 
     private static final TopicPartition HISTORY = new TopicPartition("history", 0);

@@ -10,7 +10,8 @@ import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.File;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -47,9 +48,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator's bad day on one node with a small heap and a `file:` store. Each test has a topic of its own.
-@LongForm(shortForm = "TieredStorageTest")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before all tests.
+@RunsIn(Part.TIER)
 class TierOperationsIT {
 
     private static final Duration SOON = Duration.ofSeconds(40);

@@ -16,7 +16,8 @@ import io.moldau.ops.node.Ran;
 import io.moldau.s3.S3Store;
 import io.moldau.s3.SeaweedFs;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes tier a topic to an S3 server under plain and transactional load, while the store and the leaders
 /// fail. `-Dmoldau.tier.megabytes`, `.local.megabytes`, `.segment.megabytes`, `.outage.seconds` and `.kills` set the
 /// sizes.
-@LongForm(shortForm = "TieredStorageTest")
 @SuppressWarnings("NullAway.Init") // The test starts the cluster.
+@RunsIn(Part.TIER)
 class TieredStorageIT {
 
     private static final String TOPIC = "history";

@@ -1,11 +1,12 @@
 package io.moldau.ops.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.Tool;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dmoldau.rounds=N` instead of 5; with `-Dmoldau.variants=true` also Moldau without the cache of classes and without
 /// its admin listener, which tells what these cost.
+@RunsIn(Part.BENCH)
 class SmallAndQuickIT {
 
     private static final int ROUNDS = Integer.getInteger("moldau.rounds", 5);
@@ -46,7 +48,6 @@ class SmallAndQuickIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void fromAnEmptyFolderToARecord() throws Exception {
-        assumeTrue(Boolean.getBoolean("moldau.long"), "a long run");
         List<Subject> subjects = new ArrayList<>(List.of(
                 new Subject("reference", SmallAndQuickIT::reference, Map.of()),
                 new Subject("moldau", SmallAndQuickIT::moldau, Map.of())));

@@ -6,7 +6,8 @@ import io.moldau.ops.client.RawClient;
 import io.moldau.ops.metrics.Scrape;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.protocol.ApiKey;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node with a heap of 64 MB: a thousand partitions, many connections, and more data than any memory holds, while
 /// somebody scrapes it. Nothing may be lost, refused or out of memory. The long form (`-Dmoldau.long=true`) has a
 /// gigabyte; it prints figures.
-@LongForm(shortForm = "MemoryLimitsIT")
+@RunsIn(Part.LIMITS)
 class SmallHeapIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.reference.ReferenceNode;
 import io.moldau.ops.transactions.TransactionTalk.Producer;
-import io.moldau.testing.LongForm;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A story of transactions in every version, told to Apache Kafka and to Moldau: every answer is the same, but for the
 /// numbers of producers.
-@LongForm(shortForm = "ParityGateIT")
+@RunsIn(Part.PARITY)
 class TransactionParityIT {
 
     private static final List<String> SETTINGS = List.of(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.node.ThreeNodes;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes, Kafka's clients and the commands.
+@RunsIn({Part.CI, Part.BACKUP})
 class UndeleteIT {
     @TempDir
     private static Path folder;

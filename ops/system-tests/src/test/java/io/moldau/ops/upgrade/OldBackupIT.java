@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.node.Ran;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A backup that an earlier release wrote is verified and restored with all its content.
 @Timeout(300)
+@RunsIn({Part.CI, Part.UPGRADE})
 class OldBackupIT {
 
     @TempDir
@@ -41,6 +44,7 @@ class OldBackupIT {
     /// Lets the previous release write an archive. ops/docs/upgrade.md has the command.
     @Test
     @EnabledIfSystemProperty(named = StoreDirectoriesIT.RELEASE, matches = ".+")
+    @RunsIn(Part.MANUAL)
     void writeArchive() throws Exception {
         try (var cluster = StoredNode.KILLED.prepare(folder)) {
             cluster.node(1).useLauncher(PreviousRelease.launcher());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.ops.chaos.cluster.AdminPages;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Data directories that earlier releases wrote open with all their content.
 @Timeout(300)
+@RunsIn({Part.CI, Part.UPGRADE})
 class OldDirectoriesIT {
 
     /// The commit that wrote the directories of each level of `moldau.version`, from level 0 on.

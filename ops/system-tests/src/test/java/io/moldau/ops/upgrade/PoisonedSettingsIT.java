@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node starts on metadata with settings that commit 0a734be9 accepted and then could not read.
 @Timeout(300)
+@RunsIn({Part.CI, Part.UPGRADE})
 class PoisonedSettingsIT {
 
     private static final Path ARCHIVE = Path.of("src", "test", "resources", "upgrade", "0a734be9", "poisoned.zip");
@@ -79,6 +82,7 @@ class PoisonedSettingsIT {
     /// Writes the archive.
     @Test
     @EnabledIfSystemProperty(named = StoreDirectoriesIT.RELEASE, matches = "0a734be9")
+    @RunsIn(Part.MANUAL)
     void store() throws Exception {
         try (var cluster = StoredNode.KILLED.prepare(folder)) {
             var node = cluster.node(1);

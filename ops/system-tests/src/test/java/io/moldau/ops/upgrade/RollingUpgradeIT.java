@@ -11,6 +11,8 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.cli.Tool;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// transactions. Every mix of releases also creates and deletes a topic and commits an offset.
 @EnabledIfSystemProperty(named = PreviousRelease.LAUNCHER, matches = ".+")
 @Timeout(1200)
+@RunsIn(Part.UPGRADE)
 class RollingUpgradeIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);

@@ -3,6 +3,8 @@ package io.moldau.ops.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.chaos.cluster.AdminPages;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Lets the previous release write the archives that [OldDirectoriesIT] opens. ops/docs/upgrade.md has the command.
 @EnabledIfSystemProperty(named = StoreDirectoriesIT.RELEASE, matches = ".+")
+@RunsIn(Part.MANUAL)
 class StoreDirectoriesIT {
 
     static final String RELEASE = "moldau.upgrade.store";

@@ -1,0 +1,97 @@
+package io.moldau.testing;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/// The sets of tests that run together. `.ci/run long` reads the names and one-line descriptions from [#UNIT] on.
+public enum Part {
+    /// `mvn verify`: needs only the JDK, has fixed seeds, and passes on a busy machine.
+    VERIFY,
+    /// What `.ci/run` adds: other programs, containers, and clusters under faults.
+    CI,
+    /// Tools that run only by name, such as those that store a release's directories.
+    MANUAL,
+
+    /// Unit and property tests with all their seeds
+    UNIT,
+    /// Ratis clusters with lost disks and changing voters
+    RAFT,
+    /// The simulator's fixed seeds
+    SIMULATION,
+    /// Each planted bug, and its seed without the bug
+    PLANTED_BUGS,
+    /// Fresh simulator seeds, for -Dmoldau.search.minutes
+    SEEDS,
+    /// Client libraries, authentication, Connect and the fuzzers
+    CLIENTS,
+    /// The launcher, commands, console and metrics
+    OPERATIONS,
+    /// The same requests and tools against Apache Kafka
+    PARITY,
+    /// Consumer, share and streams groups, and work queues
+    GROUPS,
+    /// Lost voters, replicas and metadata, and quorum recovery
+    SAFETY,
+    /// Growing, draining and balancing; slow and hung brokers
+    BALANCE,
+    /// Rolling upgrades, and data stored by earlier releases
+    UPGRADE,
+    /// Adoption of Kafka clusters, and MirrorMaker 2
+    MIGRATION,
+    /// Backup, restore and undelete
+    BACKUP,
+    /// Tiered storage
+    TIER,
+    /// Limits of memory, connections and file descriptors
+    LIMITS,
+    /// Killed, restarted and isolated brokers under load
+    FAILOVER,
+    /// Random kills, pauses and network faults
+    CHAOS,
+    /// Transactions while brokers are killed
+    TRANSACTIONS,
+    /// An exactly-once copy while brokers and clients are killed
+    EXACTLY_ONCE,
+    /// Kills and power loss of a single node
+    CRASH,
+    /// Power loss in a cluster
+    POWER_LOSS,
+    /// I/O errors and corrupt files
+    DISK_FAULTS,
+    /// Full disks of a single node
+    FULL_DISK,
+    /// A full disk in a cluster
+    FULL_DISK_CLUSTER,
+    /// Random operator mistakes
+    OPERATOR,
+    /// The archive, package, image, chart and test modules
+    RELEASE,
+    /// Apache Kafka's own tests
+    KAFKA_SUITE,
+    /// librdkafka's own tests
+    LIBRDKAFKA_SUITE,
+    /// Cost of requests, scrapes and starts; `bench compare` in its quick form
+    BENCH,
+    /// Many partitions, connections, groups and offsets
+    BENCH_SCALE,
+    /// Benchmarks of work queues and tiered storage
+    BENCH_FEATURES,
+    /// Mixed load for -Dmoldau.soak.minutes, in which nothing may grow
+    SOAK;
+
+    boolean isLong() {
+        return compareTo(UNIT) >= 0;
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static Part of(String label) {
+        return Arrays.stream(values())
+                .filter(part -> part.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("There is no part '" + label + "'. Use one of "
+                        + Arrays.stream(values()).map(Part::label).toList() + "."));
+    }
+}
