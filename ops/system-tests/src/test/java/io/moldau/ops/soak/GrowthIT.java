@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,8 +138,6 @@ class GrowthIT {
 
     private void check(String name, Dimension dimension) throws Exception {
         try (dimension) {
-            dimension.growTo(1);
-            run(dimension, 1, WARM_UP_RECORDS);
             Memory base = measure(name, dimension, 1).memory();
             Level small = measure(name, dimension, UNITS);
             Level large = measure(name, dimension, FACTOR * UNITS);
@@ -163,18 +160,18 @@ class GrowthIT {
 
     private Level measure(String name, Dimension dimension, int units) throws Exception {
         dimension.growTo(units);
-        run(dimension, units, Math.max(units, RECORDS_PER_ROUND));
+        // A new size takes new branches, which the JIT has to compile again.
+        run(dimension, units, Math.max(units, WARM_UP_RECORDS));
         List<Double> rounds = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             long before = cpuMicros();
             run(dimension, units, RECORDS_PER_ROUND);
             rounds.add((cpuMicros() - before) / (RECORDS_PER_ROUND * RawRecords.BYTES / 1024.0));
         }
-        // The JIT and other processes only add to a round. Work that grows with the units is in the cheapest too.
-        double cheapest = Collections.min(rounds);
+        double median = Trend.median(rounds);
         List<NodeSample> samples = new ArrayList<>();
         for (NodeHandle node : cluster.nodes()) {
-            samples.add(NodeSample.of(node));
+            samples.add(NodeSample.of(node, List.of()));
         }
         var memory = new Memory(
                 samples.stream().mapToDouble(NodeSample::heapMib).sum(),
@@ -184,13 +181,13 @@ class GrowthIT {
                 "GROWTH %d %s: %.0f us per KiB %s; heap %.1f, direct %.1f, resident %.0f MiB; load %.1f%n",
                 units,
                 name,
-                cheapest,
+                median,
                 rounds,
                 memory.heapMib(),
                 memory.directMib(),
                 memory.residentMib(),
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
-        return new Level(cheapest, memory);
+        return new Level(median, memory);
     }
 
     private static void run(Dimension dimension, int units, int records) throws IOException {

@@ -6,6 +6,7 @@ import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
+import io.moldau.ops.metrics.Scrape;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -16,7 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,14 +91,13 @@ class SoakIT {
         List<NodeSample> samples = List.of();
         for (int minute = 1; minute <= MINUTES; minute++) {
             Duration left = MINUTE.multipliedBy(minute).minusNanos(System.nanoTime() - start);
-            Await.pass(Collections.max(List.of(left, SHORTEST_INTERVAL)));
-            assertThat(cluster.nodes()).as(cluster::words).allMatch(NodeHandle::alive);
+            var counts = count(cluster, Collections.max(List.of(left, SHORTEST_INTERVAL)));
             load.check();
             double produceP99Ms = load.produce().suspendAndTakeP99Ms();
             double endToEndP99Ms = load.endToEnd().suspendAndTakeP99Ms();
             samples = new ArrayList<>();
             for (NodeHandle node : cluster.nodes()) {
-                samples.add(NodeSample.of(node));
+                samples.add(NodeSample.of(node, counts.getOrDefault(node.id(), List.of())));
             }
             Await.pass(RECOVERY);
             load.produce().resume();
@@ -118,6 +120,22 @@ class SoakIT {
                     i + 1, samples.get(i).heap().grownSince(baseline.get(i).heap(), 12));
         }
         return samples;
+    }
+
+    /// Counts the descriptors and threads of each node once a second.
+    private static Map<Integer, List<NodeSample.Counts>> count(ClusterProcesses cluster, Duration time)
+            throws IOException, InterruptedException {
+        Map<Integer, List<NodeSample.Counts>> counts = new HashMap<>();
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - end < 0) {
+            Await.pass(Duration.ofSeconds(1));
+            assertThat(cluster.nodes()).as(cluster::words).allMatch(NodeHandle::alive);
+            for (NodeHandle node : cluster.nodes()) {
+                counts.computeIfAbsent(node.id(), _ -> new ArrayList<>())
+                        .add(NodeSample.Counts.of(Scrape.of(node.plan().adminUrl())));
+            }
+        }
+        return counts;
     }
 
     /// Of the nodes and of this process, which runs the clients.

@@ -25,8 +25,8 @@ final class SoakTable {
             new Resource("heap_mib", 1, NodeSample::heapMib),
             new Resource("direct_mib", 4, NodeSample::directMib),
             new Resource("resident_mib", 8, NodeSample::residentMib),
-            new Resource("descriptors", 20, NodeSample::descriptors),
-            new Resource("threads", 6, NodeSample::threads));
+            new Resource("descriptors", 10, NodeSample::descriptors),
+            new Resource("threads", 2, NodeSample::threads));
     private static final String PRODUCE = "produce_p99_ms";
     private static final String END_TO_END = "end_to_end_p99_ms";
 
