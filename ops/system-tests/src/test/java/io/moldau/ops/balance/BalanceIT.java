@@ -32,10 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three skewed brokers and a fourth, under load.
-@RunsIn(Part.BALANCE)
+/// Three skewed brokers and a fourth, under load. Only the long form has the machine to itself, and judges latency.
+@RunsIn({Part.CI, Part.BALANCE})
 class BalanceIT {
 
+    private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final List<String> TOPICS = List.of("bulk", "steady", "hot");
     private static final int BULK_PARTITIONS = 36;
     private static final int BULK_RECORD_BYTES = 500_000;
@@ -66,7 +67,7 @@ class BalanceIT {
                         () -> moldau(cluster, "balance status").contains("Advises"));
                 Await.pass(Duration.ofSeconds(10));
                 var _ = load.takeP99Ms();
-                Await.pass(Duration.ofSeconds(20));
+                Await.pass(Duration.ofSeconds(LONG ? 20 : 2));
                 double baseline = load.takeP99Ms();
                 long[] before = bytes(cluster);
                 System.out.println(moldau(cluster, "balance status --limit 60"));
@@ -105,7 +106,9 @@ class BalanceIT {
                 assertThat(moved).isLessThanOrEqualTo(1.3 * least);
                 assertThat(cluster.view().leader("hot", 0))
                         .isNotEqualTo(cluster.view().leader("hot", 1));
-                assertThat(during).as("p99 in ms").isLessThan(2 * baseline);
+                if (LONG) {
+                    assertThat(during).as("p99 in ms").isLessThan(2 * baseline);
+                }
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.moldau.ops.chaos;
 
-
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.chaos.share.ShareRun;

@@ -1,6 +1,5 @@
 package io.moldau.ops.groups;
 
-
 import io.moldau.ops.groups.GroupTalk.Member;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;

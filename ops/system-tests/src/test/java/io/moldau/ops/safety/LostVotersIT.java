@@ -41,6 +41,7 @@ class LostVotersIT {
     }
 
     @Test
+    @RunsIn({Part.CI, Part.SAFETY})
     void anEmptyVoterDoesNotElectAStaleOne() throws Exception {
         drill.node(9).stop();
         drill.write("young", BROKER);
@@ -60,6 +61,7 @@ class LostVotersIT {
     }
 
     @Test
+    @RunsIn({Part.CI, Part.SAFETY})
     void twoEmptyVotersDoNotOutvoteARunningSurvivor() throws Exception {
         // A leader would bring them up to date if they were quick enough.
         int survivor = drill.awaitActiveController() == 9 ? 8 : 9;

@@ -31,6 +31,7 @@ class QuorumRecoveryIT {
     private Path folder;
 
     @Test
+    @RunsIn({Part.CI, Part.SAFETY})
     void twoOfThreeFixedVotersAreLostThenAllThree() throws Exception {
         try (Drill drill = Drill.start(plan().controllers(7, 8, 9).brokers(BROKERS))) {
             drill.write(TOPIC, 1, 2, 3);

@@ -35,16 +35,18 @@ import org.junit.jupiter.api.io.TempDir;
 /// fail. `-Dmoldau.tier.megabytes`, `.local.megabytes`, `.segment.megabytes`, `.outage.seconds` and `.kills` set the
 /// sizes.
 @SuppressWarnings("NullAway.Init") // The test starts the cluster.
-@RunsIn(Part.TIER)
+@RunsIn({Part.CI, Part.TIER})
 class TieredStorageIT {
 
+    private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final String TOPIC = "history";
     private static final int PARTITIONS = 3;
-    private static final long BYTES = Long.getLong("moldau.tier.megabytes", 300) << 20;
+    private static final long BYTES = Long.getLong("moldau.tier.megabytes", LONG ? 300 : 30) << 20;
     private static final long LOCAL_BYTES = Long.getLong("moldau.tier.local.megabytes", 12) << 20;
     private static final long SEGMENT_BYTES = Long.getLong("moldau.tier.segment.megabytes", 1) << 20;
-    private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("moldau.tier.outage.seconds", 300));
-    private static final int KILLS = Integer.getInteger("moldau.tier.kills", 50);
+    private static final Duration OUTAGE =
+            Duration.ofSeconds(Long.getLong("moldau.tier.outage.seconds", LONG ? 300 : 12));
+    private static final int KILLS = Integer.getInteger("moldau.tier.kills", LONG ? 50 : 2);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
