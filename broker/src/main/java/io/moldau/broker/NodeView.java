@@ -81,6 +81,7 @@ public record NodeView(
     ///
     /// @param shares coordinates the state of share groups
     /// @param shareQuestions open ones to share coordinators, here and elsewhere
+    /// @param shareGroups like `shareGroupLags`, never null in a node's own view
     /// @param epoch of its registration, -1 if it has none
     public record Broker(
             LogDirs logs,
@@ -94,9 +95,41 @@ public record NodeView(
             ShareSessions shareSessions,
             Throttles throttles,
             ReplicaMoves moves,
-            ShareGroupCoordinator shareGroups,
-            ShareGroupLags shareGroupLags,
-            LongSupplier epoch) {}
+            @Nullable ShareGroupCoordinator shareGroups,
+            @Nullable ShareGroupLags shareGroupLags,
+            LongSupplier epoch) {
+
+        /// Without share groups.
+        public Broker(
+                LogDirs logs,
+                PartitionRegistry partitions,
+                GroupCoordinator groups,
+                TransactionCoordinator transactions,
+                TransactionVerification verification,
+                ShareCoordinator shares,
+                IntSupplier shareQuestions,
+                FetchSessions fetchSessions,
+                ShareSessions shareSessions,
+                Throttles throttles,
+                ReplicaMoves moves,
+                LongSupplier epoch) {
+            this(
+                    logs,
+                    partitions,
+                    groups,
+                    transactions,
+                    verification,
+                    shares,
+                    shareQuestions,
+                    fetchSessions,
+                    shareSessions,
+                    throttles,
+                    moves,
+                    null,
+                    null,
+                    epoch);
+        }
+    }
 
     /// What holds back copying (KIP-73).
     ///

@@ -334,6 +334,7 @@ public class BrokerSettings {
                 config.get(GroupKeys.OFFSET_METADATA_MAX_BYTES),
                 TimeUnit.MINUTES.toMillis(config.get(GroupKeys.OFFSETS_RETENTION_MINUTES)),
                 config.get(GroupKeys.OFFSETS_RETENTION_CHECK_INTERVAL_MS),
+                config.get(GroupKeys.OFFSETS_COMMIT_TIMEOUT_MS),
                 GroupCoordinatorConfig.DEFAULTS.maxPendingMembers(),
                 new ConsumerGroupConfig(
                         config.get(GroupKeys.GROUP_CONSUMER_MAX_SIZE),

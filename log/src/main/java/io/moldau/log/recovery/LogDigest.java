@@ -1,5 +1,6 @@
 package io.moldau.log.recovery;
 
+import io.moldau.log.LogView;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.TransactionIndex;
@@ -29,6 +30,13 @@ public record LogDigest(
         int lastBatchCrc) {
 
     static final long SEALED_UNKNOWN = Long.MIN_VALUE;
+
+    /// @deprecated use [#of(List, LeaderEpochHistory, long, long, ByteBuffer)]
+    @Deprecated
+    public static LogDigest of(List<LogSegment> segments, LeaderEpochHistory history, LogView view, ByteBuffer scratch)
+            throws IOException {
+        return of(segments, history, view.logStartOffset(), view.logEndOffset(), scratch);
+    }
 
     /// @param segments the last one is written to
     public static LogDigest of(

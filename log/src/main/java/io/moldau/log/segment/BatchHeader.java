@@ -1,5 +1,6 @@
 package io.moldau.log.segment;
 
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogFile;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -46,6 +47,17 @@ public final class BatchHeader {
                 && length >= RecordBatch.HEADER_SIZE - RecordBatch.LOG_OVERHEAD
                 && length <= end - position - RecordBatch.LOG_OVERHEAD
                 && chunk.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET) >= 0;
+    }
+
+    /// @param position where [#moveTo] found no further batch
+    /// @param end up to where the file should hold whole batches
+    /// @throws CorruptLogException if the position is before that end
+    public void requireEnd(int position, int end) throws CorruptLogException {
+        if (position < end) {
+            throw new CorruptLogException("'" + file.path() + "' is corrupt at byte " + position
+                    + ": no batch begins there. Restore the file, or delete the partition's directory to have it"
+                    + " copied from another replica");
+        }
     }
 
     public int position() {

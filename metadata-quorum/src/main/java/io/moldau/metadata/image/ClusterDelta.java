@@ -49,4 +49,11 @@ public final class ClusterDelta {
     public @Nullable BrokerRegistration after(int brokerId) {
         return image.broker(brokerId);
     }
+
+    /// Whether the broker's process is another one than before.
+    public boolean isReplaced(int brokerId) {
+        BrokerRegistration before = before(brokerId);
+        BrokerRegistration after = after(brokerId);
+        return before != null && after != null && !before.incarnationId().equals(after.incarnationId());
+    }
 }

@@ -39,6 +39,10 @@ public record FeaturesImage(PSortedMap<String, Short> finalizedLevels, boolean b
         return finalizedLevels.getOrDefault(feature, (short) 0);
     }
 
+    public short metadataVersion() {
+        return level(METADATA_VERSION);
+    }
+
     /// What the cluster may write. No image is above [MoldauVersion#LATEST]: a node stops before it builds one.
     public MoldauVersion moldauVersion() {
         return MoldauVersion.of(level(MoldauVersion.FEATURE)).orElseThrow();

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
@@ -299,5 +300,10 @@ public final class MetadataDelta {
 
     public ConfigurationsDelta configsDelta() {
         return new ConfigurationsDelta(base.configs(), configs, touchedConfigs);
+    }
+
+    /// Null if they are as in the base image.
+    public @Nullable ProducerIdsImage changedProducerIds() {
+        return base.producerIds().equals(producerIds) ? null : producerIds;
     }
 }

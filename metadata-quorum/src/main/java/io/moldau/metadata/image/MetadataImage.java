@@ -63,6 +63,33 @@ public record MetadataImage(
                 TiersImage.EMPTY);
     }
 
+    /// Without a trash and tiers.
+    public MetadataImage(
+            MetadataProvenance provenance,
+            FeaturesImage features,
+            ClusterImage cluster,
+            TopicsImage topics,
+            ConfigurationsImage configs,
+            ProducerIdsImage producerIds,
+            SecurityImage security,
+            ClientQuotasImage quotas,
+            PVector<MetadataRecord> openTransaction,
+            MetadataHistory history) {
+        this(
+                provenance,
+                features,
+                cluster,
+                topics,
+                configs,
+                producerIds,
+                security,
+                quotas,
+                openTransaction,
+                history,
+                TrashImage.EMPTY,
+                TiersImage.EMPTY);
+    }
+
     /// Whether the topic exists or can be undeleted.
     public boolean hasLiveOrTrashed(Uuid topicId) {
         return topics.topic(topicId) != null || trash.contains(topicId);

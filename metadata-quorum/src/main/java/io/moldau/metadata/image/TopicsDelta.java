@@ -165,6 +165,10 @@ public final class TopicsDelta {
         return Collections.unmodifiableCollection(deleted.values());
     }
 
+    public boolean isDeleted(Uuid topicId) {
+        return deleted.containsKey(topicId);
+    }
+
     /// What this means for the replicas of one broker.
     public LocalReplicaChanges localChanges(int brokerId) {
         var deletedReplicas = new LinkedHashSet<TopicIdPartition>();

@@ -10,6 +10,7 @@ package io.moldau.broker.coordinator.group;
 /// @param offsetMetadataMaxBytes `offset.metadata.max.bytes`
 /// @param offsetsRetentionMs `offsets.retention.minutes`
 /// @param offsetsRetentionCheckIntervalMs `offsets.retention.check.interval.ms`
+/// @param offsetCommitTimeoutMs `offsets.commit.timeout.ms`
 /// @param maxPendingMembers how many handed-out member ids of one group may be unused at a time, a bound of ours
 /// @param consumer for groups of the consumer protocol
 /// @param share for share groups
@@ -22,6 +23,7 @@ public record GroupCoordinatorConfig(
         int offsetMetadataMaxBytes,
         long offsetsRetentionMs,
         long offsetsRetentionCheckIntervalMs,
+        int offsetCommitTimeoutMs,
         int maxPendingMembers,
         ConsumerGroupConfig consumer,
         ShareGroupConfig share) {
@@ -35,9 +37,38 @@ public record GroupCoordinatorConfig(
             4_096,
             7L * 24 * 60 * 60_000,
             600_000L,
+            5_000,
             10_000,
             ConsumerGroupConfig.DEFAULTS,
             ShareGroupConfig.DEFAULTS);
+
+    /// With the default timeout of commits.
+    public GroupCoordinatorConfig(
+            int minSessionTimeoutMs,
+            int maxSessionTimeoutMs,
+            int initialRebalanceDelayMs,
+            int maxGroupSize,
+            int newMemberJoinTimeoutMs,
+            int offsetMetadataMaxBytes,
+            long offsetsRetentionMs,
+            long offsetsRetentionCheckIntervalMs,
+            int maxPendingMembers,
+            ConsumerGroupConfig consumer,
+            ShareGroupConfig share) {
+        this(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxGroupSize,
+                newMemberJoinTimeoutMs,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                DEFAULTS.offsetCommitTimeoutMs(),
+                maxPendingMembers,
+                consumer,
+                share);
+    }
 
     public GroupCoordinatorConfig withInitialRebalanceDelayMs(int value) {
         return new GroupCoordinatorConfig(
@@ -49,6 +80,7 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
+                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 share);
@@ -64,6 +96,7 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
+                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 share);
@@ -79,6 +112,7 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
+                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 value,
                 share);
@@ -94,6 +128,7 @@ public record GroupCoordinatorConfig(
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
+                offsetCommitTimeoutMs,
                 maxPendingMembers,
                 consumer,
                 value);

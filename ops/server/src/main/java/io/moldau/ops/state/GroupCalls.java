@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -183,7 +184,7 @@ final class GroupCalls {
     private Supplier<List<GroupDescription>> shares(List<String> ids) {
         var response = call(
                 ids,
-                reply -> here.shareGroups().describe(ids, reply),
+                reply -> Objects.requireNonNull(here.shareGroups()).describe(ids, reply),
                 SHARE_VERSION,
                 new ShareGroupDescribeRequestData().setGroupIds(ids),
                 it -> it.as(ShareGroupDescribeResponseData.class).groups());
@@ -199,7 +200,7 @@ final class GroupCalls {
         return call(
                 ids,
                 reply -> Gather.<DescribeShareGroupOffsetsRequestGroup, DescribeShareGroupOffsetsResponseGroup>all(
-                        groups, here.shareGroupLags()::describe, reply),
+                        groups, Objects.requireNonNull(here.shareGroupLags())::describe, reply),
                 SHARE_VERSION,
                 new DescribeShareGroupOffsetsRequestData().setGroups(groups),
                 it -> it.as(DescribeShareGroupOffsetsResponseData.class).groups());
