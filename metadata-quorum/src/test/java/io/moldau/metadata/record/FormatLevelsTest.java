@@ -49,8 +49,19 @@ class FormatLevelsTest {
             OperatorProto.getDescriptor());
 
     /// Types and members in the rows of each released level, counted when it was released.
-    private static final Map<MoldauVersion, Long> RELEASED =
-            Map.of(LEVEL_0, 379L, LEVEL_1, 0L, MoldauVersion.LEVEL_2, 176L, MoldauVersion.LEVEL_3, 208L);
+    private static final Map<MoldauVersion, Long> RELEASED = Map.of(
+            LEVEL_0,
+            379L,
+            LEVEL_1,
+            0L,
+            MoldauVersion.LEVEL_2,
+            176L,
+            MoldauVersion.LEVEL_3,
+            208L,
+            MoldauVersion.LEVEL_4,
+            21L,
+            MoldauVersion.LEVEL_5,
+            0L);
 
     @Test
     void everyMessageFieldAndEnumValueHasALevel() throws IOException {

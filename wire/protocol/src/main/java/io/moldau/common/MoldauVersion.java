@@ -20,7 +20,10 @@ public enum MoldauVersion {
     LEVEL_3,
 
     /// Work queues on share groups.
-    LEVEL_4;
+    LEVEL_4,
+
+    /// The records of members of consumer and share groups have Kafka's encoding.
+    LEVEL_5;
 
     /// The name of the feature.
     public static final String FEATURE = "moldau.version";
@@ -29,7 +32,7 @@ public enum MoldauVersion {
     public static final MoldauVersion OLDEST = LEVEL_0;
 
     /// The highest level that this release can read and write.
-    public static final MoldauVersion LATEST = LEVEL_4;
+    public static final MoldauVersion LATEST = LEVEL_5;
 
     /// Empty if this release does not know the level.
     public static Optional<MoldauVersion> of(int level) {

@@ -106,17 +106,15 @@ final class ConsumerGroupPlanner {
         draft.group().memberTombstones(holder.id()).forEach(draft::write);
         memory.cancelTimers(draft.groupId(), holder.id(), draft.out());
         var current = holder.current();
-        draft.write(ConsumerGroupRecords.member(draft.groupId(), memberId, holder.metadata()));
+        draft.write(ConsumerGroupRecords.member(
+                draft.groupId(), memberId, holder.metadata(), surroundings.memberEncoding()));
         draft.write(ConsumerGroupRecords.target(draft.groupId(), memberId, target));
         draft.write(ConsumerGroupRecords.current(
                 draft.groupId(),
                 memberId,
                 new CurrentAssignment(
-                        CurrentAssignment.JOINING,
-                        0,
-                        current.state(),
-                        current.assigned(),
-                        current.pendingRevocation())));
+                        CurrentAssignment.JOINING, 0, current.state(), current.assigned(), current.pendingRevocation()),
+                surroundings.memberEncoding()));
         return draft.group().member(memberId);
     }
 
@@ -152,7 +150,8 @@ final class ConsumerGroupPlanner {
         var groupBefore = draft.group();
         boolean namesChanged = !metadata.topics().equals(before.metadata().topics());
         if (!metadata.equals(before.metadata())) {
-            draft.write(ConsumerGroupRecords.member(draft.groupId(), before.id(), metadata));
+            draft.write(
+                    ConsumerGroupRecords.member(draft.groupId(), before.id(), metadata, surroundings.memberEncoding()));
         }
         var regexChange = regexChange(draft, groupBefore, before.metadata().regex(), metadata, regexes, nowMs);
         boolean due = namesChanged
@@ -249,7 +248,7 @@ final class ConsumerGroupPlanner {
         if (next.equals(member.current())) {
             return member;
         }
-        draft.write(ConsumerGroupRecords.current(draft.groupId(), memberId, next));
+        draft.write(ConsumerGroupRecords.current(draft.groupId(), memberId, next, surroundings.memberEncoding()));
         if (!member.isClassic()) {
             limitRevocation(draft.groupId(), member.with(next), draft);
         }
@@ -340,7 +339,9 @@ final class ConsumerGroupPlanner {
             return;
         }
         boolean isOld = lastMs != Long.MIN_VALUE && nowMs >= lastMs + config.regexRefreshIntervalMs();
-        if (isNew || !allResolved || lastOffset < memory.newTopicsOffset() || isOld) {
+        // After an adoption or a restore the offset is one of another metadata log, and would hide new topics.
+        boolean isAhead = lastOffset > surroundings.image().get().offset();
+        if (isNew || !allResolved || lastOffset < memory.newTopicsOffset() || isOld || isAhead) {
             memory.resolving(draft.groupId(), true);
             draft.out().answer(asker, new RegexQuestion(draft.groupId(), new TreeSet<>(used)));
         }

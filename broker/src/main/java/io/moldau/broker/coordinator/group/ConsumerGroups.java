@@ -245,7 +245,8 @@ final class ConsumerGroups {
                             current.previousEpoch(),
                             current.state(),
                             current.assigned().inEpochZero(),
-                            PartitionEpochs.NONE)));
+                            PartitionEpochs.NONE),
+                    surroundings.memberEncoding()));
         } else {
             remove(group, List.of(member), nowMs, out);
         }

@@ -102,7 +102,7 @@ final class GroupMigration {
     }
 
     /// @return what the member subscribes to
-    private static List<String> upgrade(
+    private List<String> upgrade(
             ClassicGroup group, ClassicGroupMember member, SubscribedTopics topics, GroupDraft<ConsumerGroup> draft) {
         var groupId = group.groupId();
         var subscription = EmbeddedProtocol.subscription(metadata(group, member));
@@ -129,7 +129,8 @@ final class GroupMigration {
                 null,
                 new MemberMetadata.Classic(member.sessionTimeoutMs(), member.protocols()));
         int generation = group.generationId();
-        draft.write(ConsumerGroupRecords.member(groupId, member.memberId(), memberMetadata));
+        draft.write(
+                ConsumerGroupRecords.member(groupId, member.memberId(), memberMetadata, surroundings.memberEncoding()));
         draft.write(ConsumerGroupRecords.target(groupId, member.memberId(), partitions));
         draft.write(ConsumerGroupRecords.current(
                 groupId,
@@ -139,7 +140,8 @@ final class GroupMigration {
                         generation,
                         MemberState.STABLE,
                         PartitionEpochs.of(partitions, generation),
-                        PartitionEpochs.NONE)));
+                        PartitionEpochs.NONE),
+                surroundings.memberEncoding()));
         return memberMetadata.topics();
     }
 

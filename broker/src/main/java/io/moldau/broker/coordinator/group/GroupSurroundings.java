@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator.group;
 
+import io.moldau.broker.coordinator.group.consumer.MemberEncoding;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.image.MetadataImage;
 import java.util.function.Supplier;
@@ -17,5 +18,9 @@ public record GroupSurroundings(Supplier<MetadataImage> image, GroupSettings set
     Uuid topicId(String name) {
         var topic = image.get().topics().topic(name);
         return topic == null ? null : topic.id();
+    }
+
+    MemberEncoding memberEncoding() {
+        return MemberEncoding.at(image.get().features().moldauVersion());
     }
 }

@@ -245,7 +245,7 @@ final class ShareGroups {
         if (next.equals(current)) {
             return member;
         }
-        draft.write(ShareGroupRecords.current(draft.groupId(), memberId, next));
+        draft.write(ShareGroupRecords.current(draft.groupId(), memberId, next, surroundings.memberEncoding()));
         return draft.group().member(memberId);
     }
 

@@ -2,7 +2,9 @@ package io.moldau.broker.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.coordinator.group.consumer.ConsumerGroupRecords;
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroupState;
+import io.moldau.broker.coordinator.group.consumer.ResolvedRegex;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.wire.message.ConsumerGroupHeartbeatRequestData;
@@ -410,6 +412,21 @@ class ConsumerGroupsTest {
         it.heartbeat(it.beat("a", epochOf("a")));
         it.answerRegexes();
         assertThat(count(assigned(it.heartbeat(it.beat("a", epochOf("a")))))).isEqualTo(2);
+    }
+
+    @Test
+    void newTopicsAreMatchedAfterAResolutionInAnotherMetadataLog() {
+        it.heartbeat(it.joining("a").setSubscribedTopicRegex("orders-.*"));
+        it.answerRegexes();
+        long resolvedMs = Objects.requireNonNull(it.consumerGroup().regexes().get("orders-.*"))
+                .atMs();
+        var byKafka = new ResolvedRegex(new TreeSet<>(), 1_000_000, resolvedMs);
+        it.log().add(ConsumerGroupRecords.regex(GroupHarness.GROUP, "orders-.*", byKafka));
+        it.restart();
+        it.topic("orders-1", 1);
+        it.advance(10_001);
+        it.heartbeat(it.beat("a", epochOf("a")));
+        assertThat(it.regexQuestions()).hasSize(1);
     }
 
     @Test

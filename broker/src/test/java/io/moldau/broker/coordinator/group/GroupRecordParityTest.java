@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.group.consumer.ConsumerGroupRecords;
 import io.moldau.broker.coordinator.group.consumer.CurrentAssignment;
+import io.moldau.broker.coordinator.group.consumer.MemberEncoding;
 import io.moldau.broker.coordinator.group.consumer.MemberMetadata;
 import io.moldau.broker.coordinator.group.consumer.MemberState;
 import io.moldau.broker.coordinator.group.consumer.PartitionEpochs;
 import io.moldau.broker.coordinator.group.consumer.ResolvedRegex;
 import io.moldau.broker.coordinator.group.generated.ConsumerGroupPartitionMetadataKey;
 import io.moldau.broker.coordinator.group.generated.ConsumerGroupPartitionMetadataValue;
-import io.moldau.broker.coordinator.group.generated.GroupMetadataKey;
-import io.moldau.broker.coordinator.group.generated.GroupMetadataValue;
-import io.moldau.broker.coordinator.group.generated.OffsetCommitKey;
-import io.moldau.broker.coordinator.group.generated.OffsetCommitValue;
 import io.moldau.broker.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
 import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.CopartitionGroup;
 import io.moldau.broker.coordinator.group.generated.StreamsGroupTopologyValue.Subtopology;
@@ -31,11 +28,11 @@ import io.moldau.broker.coordinator.group.streams.StreamsTopology;
 import io.moldau.broker.coordinator.group.streams.TaskId;
 import io.moldau.broker.coordinator.group.streams.Tasks;
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
+import io.moldau.broker.coordinator.runtime.KafkaRecords;
 import io.moldau.common.Uuid;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,8 +41,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.CoordinatorRecordType;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Records of `__consumer_offsets`: the same bytes as the reference's, both ways, in every version.
 class GroupRecordParityTest {
@@ -53,60 +55,22 @@ class GroupRecordParityTest {
     private final GroupCoordinatorRecordSerde reference = new GroupCoordinatorRecordSerde();
     private final GroupRecordDecoder ours = new GroupRecordDecoder();
 
-    @Seeds
-    void offsets(long seed) {
-        var random = new SplittableRandom(seed);
-        for (int version = 0; version <= 4; version++) {
-            var text = text(random);
-            long expiry = version == 1 ? random.nextLong() : -1;
-            int epoch = version >= 3 ? random.nextInt() : -1;
-            var id = version >= 4 && random.nextBoolean() ? Uuid.random(random) : Uuid.ZERO;
-            check(CoordinatorRecord.of(
-                    1,
-                    new OffsetCommitKey().setGroup(text).setTopic(text(random)).setPartition(7),
-                    new OffsetCommitValue()
-                            .setOffset(random.nextLong())
-                            .setMetadata(text(random))
-                            .setCommitTimestamp(random.nextLong())
-                            .setExpireTimestamp(expiry)
-                            .setLeaderEpoch(epoch)
-                            .setTopicId(id),
-                    version));
-        }
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LEGACY_OFFSET_COMMIT")
+    void kafkasRecordsAreLoadedAndWrittenBack(CoordinatorRecordType type) {
+        var records = new KafkaRecords(reference, ours, new GroupHarness()::replayed);
+        KafkaRecords.samples(type::newRecordKey, type::newRecordValue, GroupRecordParityTest::makeMembersDistinct)
+                .forEach(records::assertRoundTrip);
     }
 
-    @Seeds
-    void groups(long seed) {
-        var random = new SplittableRandom(seed);
-        for (int version = 0; version <= 4; version++) {
-            var value = new GroupMetadataValue()
-                    .setProtocolType(text(random))
-                    .setGeneration(random.nextInt())
-                    .setProtocol(random.nextBoolean() ? text(random) : null)
-                    .setLeader(random.nextBoolean() ? text(random) : null)
-                    .setCurrentStateTimestamp(version >= 2 ? random.nextLong() : -1)
-                    .setMembers(new ArrayList<>());
-            for (int i = random.nextInt(4); i > 0; i--) {
-                value.members()
-                        .add(new GroupMetadataValue.MemberMetadata()
-                                .setMemberId(text(random))
-                                .setGroupInstanceId(version >= 3 && random.nextBoolean() ? text(random) : null)
-                                .setClientId(text(random))
-                                .setClientHost(text(random))
-                                .setRebalanceTimeout(version >= 1 ? random.nextInt() : -1)
-                                .setSessionTimeout(random.nextInt())
-                                .setSubscription(bytes(random))
-                                .setAssignment(bytes(random)));
+    private static void makeMembersDistinct(ApiMessage value) {
+        if (value instanceof GroupMetadataValue group) {
+            int index = 0;
+            for (var member : group.members()) {
+                member.setMemberId(member.memberId() + ++index);
+                member.setGroupInstanceId(member.groupInstanceId() == null ? null : member.groupInstanceId() + index);
             }
-            check(CoordinatorRecord.of(2, new GroupMetadataKey().setGroup(text(random)), value, version));
         }
-    }
-
-    @Test
-    void tombstones() {
-        check(CoordinatorRecord.tombstone(2, new GroupMetadataKey().setGroup("g")));
-        check(CoordinatorRecord.tombstone(
-                1, new OffsetCommitKey().setGroup("g").setTopic("t").setPartition(1)));
     }
 
     @Seeds
@@ -129,7 +93,8 @@ class GroupRecordParityTest {
                         random.nextInt(),
                         MemberState.UNREVOKED_PARTITIONS,
                         partitions.build(),
-                        PartitionEpochs.of(Map.of(Uuid.random(random), Set.of(1)), 4))));
+                        PartitionEpochs.of(Map.of(Uuid.random(random), Set.of(1)), 4)),
+                MemberEncoding.KAFKA));
         check(ConsumerGroupRecords.member(
                 group,
                 text(random),
@@ -148,7 +113,8 @@ class GroupRecordParityTest {
                                         List.of(new JoinGroupRequestProtocol()
                                                 .setName(text(random))
                                                 .setMetadata(bytes(random))))
-                                : null)));
+                                : null),
+                MemberEncoding.KAFKA));
         check(ConsumerGroupRecords.regex(
                 group,
                 text(random),
@@ -190,7 +156,8 @@ class GroupRecordParityTest {
                 group,
                 text(random),
                 new ShareMember.Assignment(
-                        random.nextInt(), random.nextInt(), Map.of(Uuid.random(random), Set.of(0, 5)))));
+                        random.nextInt(), random.nextInt(), Map.of(Uuid.random(random), Set.of(0, 5))),
+                MemberEncoding.KAFKA));
         check(ShareGroupRecords.member(
                 group,
                 text(random),
@@ -318,14 +285,19 @@ class GroupRecordParityTest {
     }
 
     @Test
-    void offsetsOfOldBrokersAreRead() {
-        var key = ByteBuffer.wrap(CoordinatorRecord.tombstone(
-                        0, new OffsetCommitKey().setGroup("g").setTopic("t").setPartition(3))
-                .encodedKey());
-        var record = Objects.requireNonNull(ours.decode(key, null));
-        assertThat(record.type()).isEqualTo((short) 1);
-        assertThat(record.key())
-                .isEqualTo(new OffsetCommitKey().setGroup("g").setTopic("t").setPartition(3));
+    void legacyOffsetsAreReadAsOffsetsOfVersionZero() {
+        var type = CoordinatorRecordType.LEGACY_OFFSET_COMMIT;
+        for (var theirs : KafkaRecords.samples(type::newRecordKey, type::newRecordValue, _ -> {})) {
+            byte[] key = reference.serializeKey(theirs);
+            byte[] value = reference.serializeValue(theirs);
+            var record = Objects.requireNonNull(ours.decode(ByteBuffer.wrap(key), KafkaRecords.wrap(value)));
+            assertThat(record.encodedKey())
+                    .isEqualTo(ByteBuffer.wrap(key)
+                            .putShort(GroupRecords.OFFSET_COMMIT)
+                            .array());
+            assertThat(record.encodedValue()).isEqualTo(value);
+            check(record);
+        }
     }
 
     /// Our bytes are read by the reference and written by it as the same bytes; these are read by us as the same

@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
+import io.moldau.broker.coordinator.runtime.KafkaRecords;
 import io.moldau.broker.coordinator.share.ShareState.Progress;
 import io.moldau.common.Uuid;
 import io.moldau.testing.Seeds;
@@ -12,9 +13,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.kafka.coordinator.share.PersisterStateBatchCombiner;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.share.generated.CoordinatorRecordType;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Records of `__share_group_state` are the same bytes as the reference's, both ways; what they say is put
@@ -23,6 +26,14 @@ class ShareRecordParityTest {
 
     private final ShareCoordinatorRecordSerde reference = new ShareCoordinatorRecordSerde();
     private final ShareRecordDecoder ours = new ShareRecordDecoder();
+
+    @ParameterizedTest
+    @EnumSource
+    void kafkasRecordsAreLoadedAndWrittenBack(CoordinatorRecordType type) {
+        var records = new KafkaRecords(
+                reference, ours, () -> new ShareStateShard(ShareCoordinatorConfig.DEFAULTS, (_, _) -> true, _ -> {}));
+        KafkaRecords.samples(type::newRecordKey, type::newRecordValue, _ -> {}).forEach(records::assertRoundTrip);
+    }
 
     private static SharePartitionKey key(SplittableRandom random) {
         return new SharePartitionKey(

@@ -3,20 +3,20 @@ package io.moldau.broker.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.runtime.CoordinatorRecord;
-import io.moldau.broker.coordinator.transaction.generated.TransactionLogKey;
+import io.moldau.broker.coordinator.runtime.KafkaRecords;
 import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue;
-import io.moldau.broker.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
 import io.moldau.common.TopicPartition;
 import io.moldau.testing.Seeds;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.transaction.generated.CoordinatorRecordType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Records of `__transaction_state`: the same bytes as the reference's, both ways, in every version; and the same
 /// numbers for the same states.
@@ -25,36 +25,25 @@ class TransactionRecordParityTest {
     private final TransactionCoordinatorRecordSerde reference = new TransactionCoordinatorRecordSerde();
     private final TransactionRecordDecoder ours = new TransactionRecordDecoder();
 
-    @Seeds
-    void values(long seed) {
-        var random = new SplittableRandom(seed);
-        for (int version = 0; version <= 1; version++) {
-            var value = new TransactionLogValue()
-                    .setProducerId(random.nextLong())
-                    .setProducerEpoch((short) random.nextInt())
-                    .setTransactionTimeoutMs(random.nextInt())
-                    .setTransactionStatus((byte) random.nextInt(8))
-                    .setTransactionPartitions(random.nextBoolean() ? null : partitions(random))
-                    .setTransactionLastUpdateTimestampMs(random.nextLong())
-                    .setTransactionStartTimestampMs(random.nextLong());
-            if (version == 1 && random.nextInt(3) > 0) {
-                value.setPreviousProducerId(random.nextLong())
-                        .setNextProducerId(random.nextLong())
-                        .setClientTransactionVersion((short) random.nextInt(3));
-            }
-            check(CoordinatorRecord.of(0, new TransactionLogKey().setTransactionalId("t" + seed), value, version));
-        }
+    @ParameterizedTest
+    @EnumSource
+    void kafkasRecordsAreLoadedAndWrittenBack(CoordinatorRecordType type) {
+        var records = new KafkaRecords(
+                reference,
+                ours,
+                () -> new TransactionShard(
+                        0,
+                        TransactionCoordinatorConfig.DEFAULTS,
+                        () -> 2,
+                        new TransactionShard.Outlets(_ -> {}, _ -> {}, _ -> {}),
+                        TransactionMetrics.NONE));
+        KafkaRecords.samples(type::newRecordKey, type::newRecordValue, TransactionRecordParityTest::makeStatusValid)
+                .forEach(records::assertRoundTrip);
     }
 
-    private static List<PartitionsSchema> partitions(SplittableRandom random) {
-        var topics = new ArrayList<PartitionsSchema>();
-        for (int i = random.nextInt(4); i > 0; i--) {
-            topics.add(new PartitionsSchema()
-                    .setTopic("topic" + i)
-                    .setPartitionIds(
-                            IntStream.range(0, random.nextInt(5)).boxed().toList()));
-        }
-        return topics;
+    private static void makeStatusValid(ApiMessage message) {
+        var value = (org.apache.kafka.coordinator.transaction.generated.TransactionLogValue) message;
+        value.setTransactionStatus((byte) Math.floorMod(value.transactionStatus(), TransactionStatus.values().length));
     }
 
     @Test

@@ -10,9 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,31 +27,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 @RunsIn({Part.CI, Part.UPGRADE})
 class OldDirectoriesIT {
 
-    /// The commit that wrote the directories of each level of `moldau.version`, from level 0 on.
-    private static final List<String> RELEASES = List.of("0a734be9", "56009bb1", "1ed55fc0", "e1c42f86", "268a3c17");
+    /// The folders of archives, named by the commit that wrote them, and their levels of `moldau.version`.
+    private static final Map<String, Integer> RELEASES = new TreeMap<>(Map.of(
+            "0a734be9", 0, "56009bb1", 1, "1ed55fc0", 2, "e1c42f86", 3, "268a3c17", 4, "62373bb4", 4, "level-5", 5));
 
     @TempDir
     private Path folder;
 
     static Stream<Arguments> directories() {
-        return IntStream.range(0, RELEASES.size())
-                .boxed()
-                .flatMap(level -> Stream.of(StoredNode.values()).map(stored -> Arguments.of(level, stored)));
+        return RELEASES.entrySet().stream()
+                .flatMap(release -> Stream.of(StoredNode.values())
+                        .map(stored -> Arguments.of(release.getKey(), release.getValue(), stored)));
     }
 
     @Test
     void everyLevelHasDirectories() {
-        assertThat(RELEASES)
+        assertThat(Set.copyOf(RELEASES.values()))
                 .as("store those of the new level as ops/docs/upgrade.md says")
                 .hasSize(MoldauVersion.values().length);
     }
 
-    @ParameterizedTest(name = "level {0}, {1}")
+    @ParameterizedTest(name = "{0}, level {1}, {2}")
     @MethodSource("directories")
-    void opensWhole(int level, StoredNode stored) throws Exception {
+    void opensWhole(String release, int level, StoredNode stored) throws Exception {
         try (var cluster = stored.prepare(folder)) {
             var node = cluster.node(1);
-            Archives.unpack(stored.archive(RELEASES.get(level)), node.plan().data());
+            Archives.unpack(stored.archive(release), node.plan().data());
             assertThat(stamp(node.plan().data())).isEqualTo(level);
             node.start();
             cluster.await("the node to be ready", Duration.ofSeconds(90), () -> AdminPages.isReady(node));

@@ -123,7 +123,7 @@ final class MessageWriter {
             var inline = field.inlineVersions().condition(versions);
             branch(
                     inline,
-                    () -> readField(field, versions),
+                    () -> readField(field, versions, false),
                     () -> java.line("this." + field.javaName() + " = " + defaultValue(field) + ";"));
         }
         java.line("this.unknownTaggedFields = null;");
@@ -146,7 +146,7 @@ final class MessageWriter {
                 java.open("case " + field.tag() + " ->");
                 branch(
                         field.taggedVersions().condition(versions),
-                        () -> readField(field, versions),
+                        () -> readField(field, versions, true),
                         () -> java.line("this.unknownTaggedFields = in.addRaw(this.unknownTaggedFields, tag, size);"));
                 java.close();
             }
@@ -157,7 +157,7 @@ final class MessageWriter {
         java.close();
     }
 
-    private void readField(FieldSchema field, VersionRange versions) {
+    private void readField(FieldSchema field, VersionRange versions, boolean tagged) {
         var target = "this." + field.javaName();
         var known = versions.intersect(field.versions());
         var nullable = field.nullableVersions().condition(known);
@@ -187,6 +187,10 @@ final class MessageWriter {
                 java.close();
             }
             java.close();
+        } else if (field.type() instanceof Struct) {
+            var struct = readExpression(field.type(), flexible, "false", name);
+            var presence = tagged ? "WireFormat.readTaggedPresence(in)" : "WireFormat.readPresence(in)";
+            java.line(target + " = " + choose(nullable, choose(presence, struct, "null"), struct) + ";");
         } else {
             java.line(target + " = " + readExpression(field.type(), flexible, nullable, name) + ";");
         }
@@ -198,11 +202,7 @@ final class MessageWriter {
             case Text text -> readLength("String", flexible, nullable, name);
             case Bytes bytes -> readLength("Bytes", flexible, nullable, name);
             case Records records -> readLength("Records", flexible, nullable, name);
-            case Struct(String struct) ->
-                choose(
-                        nullable,
-                        "(WireFormat.readPresence(in) ? new " + struct + "(in, version) : null)",
-                        "new " + struct + "(in, version)");
+            case Struct(String struct) -> "new " + struct + "(in, version)";
             case Array array -> throw new IllegalStateException("arrays are read by a loop");
         };
     }
@@ -234,7 +234,7 @@ final class MessageWriter {
                         + " is set, but version \" + version + \" has no such field\");");
                 java.close();
             }
-            branch(inline, () -> writeValue(field, versions), () -> {});
+            branch(inline, () -> writeValue(field, versions, false), () -> {});
         }
         branch(flexible, () -> writeTagged(fields, versions), () -> {
             java.open("if (this.unknownTaggedFields != null)");
@@ -247,7 +247,7 @@ final class MessageWriter {
         for (var field : tagged(fields, versions)) {
             if (!(field.type() instanceof Fixed)) {
                 java.open("private void " + taggedMethod(field) + "(Writable out, short version)");
-                writeValue(field, versions.intersect(field.taggedVersions()));
+                writeValue(field, versions.intersect(field.taggedVersions()), true);
                 java.close().line();
             }
         }
@@ -274,7 +274,7 @@ final class MessageWriter {
             java.line("out.writeUnsignedVarint(" + field.tag() + ");");
             if (field.type() instanceof Fixed fixed) {
                 java.line("out.writeUnsignedVarint(" + fixed.size() + ");");
-                writeValue(field, versions);
+                writeValue(field, versions, true);
             } else {
                 java.line("var size = new SizeCounter();");
                 java.line(taggedMethod(field) + "(size, version);");
@@ -295,7 +295,7 @@ final class MessageWriter {
         return "writeTagged" + field.name();
     }
 
-    private void writeValue(FieldSchema field, VersionRange versions) {
+    private void writeValue(FieldSchema field, VersionRange versions, boolean tagged) {
         var value = "this." + field.javaName();
         var nullable = field.nullableVersions().condition(versions.intersect(field.versions()));
         var flexible = flexibleExpression(field, versions);
@@ -313,7 +313,8 @@ final class MessageWriter {
                 java.close();
             }
         } else if (field.type() instanceof Struct && field.nullable()) {
-            java.line("WireFormat.writePresence(out, " + nullable + ", " + value + " != null, " + name + ");");
+            var presence = tagged ? "WireFormat.writeTaggedPresence" : "WireFormat.writePresence";
+            java.line(presence + "(out, " + nullable + ", " + value + " != null, " + name + ");");
             java.open("if (" + value + " != null)");
             java.line(value + ".write(out, version);");
             java.close();

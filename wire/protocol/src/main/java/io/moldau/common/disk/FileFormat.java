@@ -24,7 +24,7 @@ public enum FileFormat {
     LOG_MOVES("moldau-moves", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
-    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5),
+    QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6),
     RAFT_MARK("(commit|vote|voters|log)\\.mark", 0, 0),
     /// Our entries, in Ratis' segments and in the copies of truncated ones.
     RAFT_ENTRY("log_\\d+-\\d+|log_inprogress_\\d+|term-\\d+-offset-\\d+", 1, 1),

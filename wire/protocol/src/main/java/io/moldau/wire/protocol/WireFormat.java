@@ -120,6 +120,11 @@ public final class WireFormat {
         return in.readByte() >= 0;
     }
 
+    /// Whether a nullable struct follows in a tagged field, where null is the varint 0 and not the byte -1.
+    public static boolean readTaggedPresence(Readable in) {
+        return in.readUnsignedVarint() > 0;
+    }
+
     public static int readTaggedFieldCount(Readable in) {
         // A tagged field takes at least its tag and its size.
         return elements(in, in.readUnsignedVarint(), 2, "tagged fields");
@@ -226,6 +231,15 @@ public final class WireFormat {
     public static void writePresence(Writable out, boolean nullable, boolean present, String field) {
         if (nullable) {
             out.writeByte(present ? 1 : -1);
+        } else if (!present) {
+            checkNullable(false, field);
+        }
+    }
+
+    /// The counterpart of [#readTaggedPresence].
+    public static void writeTaggedPresence(Writable out, boolean nullable, boolean present, String field) {
+        if (nullable) {
+            out.writeUnsignedVarint(present ? 1 : 0);
         } else if (!present) {
             checkNullable(false, field);
         }

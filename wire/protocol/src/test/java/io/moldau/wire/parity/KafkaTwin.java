@@ -15,11 +15,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /// The class of kafka-clients that one of our messages corresponds to.
-final class KafkaTwin {
+public final class KafkaTwin {
 
     private final Class<? extends org.apache.kafka.common.protocol.Message> type;
 
-    private KafkaTwin(Class<? extends org.apache.kafka.common.protocol.Message> type) {
+    KafkaTwin(Class<? extends org.apache.kafka.common.protocol.Message> type) {
         this.type = type;
     }
 
@@ -106,7 +106,7 @@ final class KafkaTwin {
     }
 
     /// Asserts that both messages hold the same values under the same names, absent fields and defaults included.
-    static void assertSame(String path, @Nullable Object ours, @Nullable Object theirs) {
+    public static void assertSame(String path, @Nullable Object ours, @Nullable Object theirs) {
         switch (ours) {
             case null -> assertThat(theirs).as(path).isNull();
             case Uuid uuid -> assertThat(theirs).as(path).hasToString(uuid.toString());

@@ -6,15 +6,18 @@ import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
 import io.moldau.wire.protocol.RecordBytes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 import org.jspecify.annotations.Nullable;
 
-/// Fills messages of ours with random values.
+/// Fills messages, ours or Kafka's, with random values.
 public final class RandomMessages {
 
     /// What makes a message lead on to where a handler works with it. Values are mostly taken from here, and
@@ -28,7 +31,7 @@ public final class RandomMessages {
     private final RandomGenerator random;
     private final @Nullable Known known;
 
-    RandomMessages(RandomGenerator random) {
+    public RandomMessages(RandomGenerator random) {
         this(random, null);
     }
 
@@ -41,6 +44,16 @@ public final class RandomMessages {
     /// Sets the fields that a version has.
     public void fill(Message message, short version) {
         fill(message, KafkaTwin.of(message.getClass()).schema(version));
+    }
+
+    /// Sets the fields that a version has, and sometimes a tagged field that no schema has. Uses no schema of ours.
+    public <M extends ApiMessage> M fillKafkas(M message, short version) {
+        var schema = new KafkaTwin(message.getClass()).schema(version);
+        fill(message, schema);
+        if (schema.get("_tagged_fields") != null && random.nextBoolean()) {
+            message.unknownTaggedFields().add(new RawTaggedField(100, bytes()));
+        }
+        return message;
     }
 
     private boolean isKnown() {
@@ -84,7 +97,9 @@ public final class RandomMessages {
         }
         var element = type.arrayElementType();
         if (element.isPresent()) {
-            var list = new ArrayList<>();
+            @SuppressWarnings("unchecked")
+            var list = (Collection<Object>)
+                    (property.type() == List.class ? new ArrayList<>() : MessageClasses.create(property.type()));
             for (int i = random.nextInt(4); i > 0; i--) {
                 list.add(
                         element.get() instanceof Schema schema
@@ -166,6 +181,8 @@ public final class RandomMessages {
             return bytes();
         } else if (type == Uuid.class) {
             return new Uuid(random.nextLong(), random.nextLong());
+        } else if (type == org.apache.kafka.common.Uuid.class) {
+            return new org.apache.kafka.common.Uuid(random.nextLong(), random.nextLong());
         } else if (RecordBytes.class.isAssignableFrom(type)) {
             return HeapRecords.of(bytes());
         }

@@ -66,7 +66,8 @@ public final class ConsumerGroupRecords {
 
     // ---- members ----
 
-    public static CoordinatorRecord member(String groupId, String memberId, MemberMetadata member) {
+    public static CoordinatorRecord member(
+            String groupId, String memberId, MemberMetadata member, MemberEncoding encoding) {
         var value = new ConsumerGroupMemberMetadataValue()
                 .setInstanceId(member.instanceId())
                 .setRackId(member.rackId())
@@ -85,6 +86,8 @@ public final class ConsumerGroupRecords {
                                     .setName(protocol.name())
                                     .setMetadata(protocol.metadata()))
                             .toList()));
+        } else if (encoding == MemberEncoding.KAFKA) {
+            value.setClassicMemberMetadata(null);
         }
         return CoordinatorRecord.of(MEMBER_METADATA, memberKey(groupId, memberId), value, VERSION);
     }
@@ -109,7 +112,8 @@ public final class ConsumerGroupRecords {
                 regex == null || regex.isEmpty() ? null : regex,
                 value.rebalanceTimeoutMs(),
                 value.serverAssignor(),
-                classic == null
+                // A missing tag is read as an empty struct, and a classic member has at least one protocol.
+                classic == null || classic.equals(new ClassicMemberMetadata())
                         ? null
                         : new MemberMetadata.Classic(
                                 classic.sessionTimeoutMs(),
@@ -166,14 +170,15 @@ public final class ConsumerGroupRecords {
 
     // ---- what they have ----
 
-    public static CoordinatorRecord current(String groupId, String memberId, CurrentAssignment current) {
+    public static CoordinatorRecord current(
+            String groupId, String memberId, CurrentAssignment current, MemberEncoding encoding) {
         return CoordinatorRecord.of(
                 CURRENT_ASSIGNMENT,
                 currentKey(groupId, memberId),
                 new ConsumerGroupCurrentMemberAssignmentValue()
                         .setMemberEpoch(current.epoch())
                         .setPreviousMemberEpoch(current.previousEpoch())
-                        .setState(current.state().code())
+                        .setState(encoding.code(current.state()))
                         .setAssignedPartitions(partitions(current.assigned()))
                         .setPartitionsPendingRevocation(partitions(current.pendingRevocation())),
                 VERSION);
@@ -199,12 +204,13 @@ public final class ConsumerGroupRecords {
     }
 
     public static CurrentAssignment current(ConsumerGroupCurrentMemberAssignmentValue value) {
+        var pendingRevocation = partitions(value.partitionsPendingRevocation(), value.memberEpoch());
         return new CurrentAssignment(
                 value.memberEpoch(),
                 value.previousMemberEpoch(),
-                MemberState.of(value.state()),
+                MemberEncoding.state(value.state(), !pendingRevocation.isEmpty()),
                 partitions(value.assignedPartitions(), value.memberEpoch()),
-                partitions(value.partitionsPendingRevocation(), value.memberEpoch()));
+                pendingRevocation);
     }
 
     /// Brokers before Kafka 4.3 don't say when a partition was got: then it is the epoch the member is in.

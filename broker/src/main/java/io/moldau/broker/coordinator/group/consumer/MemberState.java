@@ -17,7 +17,7 @@ public enum MemberState {
         this.code = (byte) code;
     }
 
-    /// What records call it.
+    /// Its number in the records of streams groups. Other groups use [MemberEncoding].
     public byte code() {
         return code;
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.coordinator.group.share;
 
+import io.moldau.broker.coordinator.group.consumer.MemberEncoding;
+import io.moldau.broker.coordinator.group.consumer.MemberState;
 import io.moldau.broker.coordinator.group.generated.ShareGroupCurrentMemberAssignmentKey;
 import io.moldau.broker.coordinator.group.generated.ShareGroupCurrentMemberAssignmentValue;
 import io.moldau.broker.coordinator.group.generated.ShareGroupMemberMetadataKey;
@@ -36,9 +38,6 @@ public final class ShareGroupRecords {
     public static final short STATE_PARTITIONS = 15;
 
     private static final short VERSION = 0;
-
-    /// The only state of a member: nobody has to give anything up.
-    private static final byte STABLE = 1;
 
     private ShareGroupRecords() {}
 
@@ -131,7 +130,8 @@ public final class ShareGroupRecords {
 
     // ---- what they have ----
 
-    public static CoordinatorRecord current(String groupId, String memberId, ShareMember.Assignment assignment) {
+    public static CoordinatorRecord current(
+            String groupId, String memberId, ShareMember.Assignment assignment, MemberEncoding encoding) {
         var topics = new ArrayList<ShareGroupCurrentMemberAssignmentValue.TopicPartitions>();
         new TreeMap<>(assignment.partitions())
                 .forEach((topic, indexes) -> topics.add(new ShareGroupCurrentMemberAssignmentValue.TopicPartitions()
@@ -143,7 +143,7 @@ public final class ShareGroupRecords {
                 new ShareGroupCurrentMemberAssignmentValue()
                         .setMemberEpoch(assignment.epoch())
                         .setPreviousMemberEpoch(assignment.previousEpoch())
-                        .setState(STABLE)
+                        .setState(encoding.code(MemberState.STABLE))
                         .setAssignedPartitions(topics),
                 VERSION);
     }
