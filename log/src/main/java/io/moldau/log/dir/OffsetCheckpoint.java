@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
 /// One of a log directory's files with an offset for each partition, as text: a version, a count, then a line of
 /// topic, partition and offset each. Kept for Kafka, which reads them when it opens the directory; Moldau only
 /// reads those that Kafka wrote.
-final class OffsetCheckpoint {
+public final class OffsetCheckpoint {
 
     static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
-    static final String LOG_START = "log-start-offset-checkpoint";
+    public static final String LOG_START = "log-start-offset-checkpoint";
     static final String HIGH_WATERMARK = "replication-offset-checkpoint";
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoint.class);
@@ -35,13 +35,17 @@ final class OffsetCheckpoint {
     }
 
     /// What a file says; nothing if it is missing or damaged.
-    static Map<TopicPartition, Long> read(LogStorage storage, Path file) throws IOException {
+    public static Map<TopicPartition, Long> read(LogStorage storage, Path file) throws IOException {
         if (!storage.exists(file)) {
             return Map.of();
         }
         var lines = new String(storage.readAll(file), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
+        if (lines.isEmpty()) {
+            // Kafka creates the file before it has anything to write.
+            return Map.of();
+        }
         try {
             if (lines.size() < 2
                     || Integer.parseInt(lines.get(0)) != 0

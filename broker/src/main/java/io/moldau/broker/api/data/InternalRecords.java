@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks what an administrator's client produces to an internal topic. One record that the coordinator cannot decode
 /// would keep its shard from ever loading again.
-final class InternalRecords {
+public final class InternalRecords {
 
     private static final DecompressionLimits LIMITS = DecompressionLimits.of(4 << 20);
 
@@ -28,6 +28,11 @@ final class InternalRecords {
             ShareStateTopic.NAME, new ShareRecordDecoder());
 
     private InternalRecords() {}
+
+    /// @return null if no coordinator loads the topic
+    public static @Nullable RecordDecoder decoder(String topic) {
+        return DECODERS.get(topic);
+    }
 
     /// May decompress, so not for an event loop.
     ///

@@ -15,8 +15,14 @@ public final class TransactionRecordDecoder implements RecordDecoder {
     public @Nullable CoordinatorRecord decode(ByteBuffer key, @Nullable ByteBuffer value) {
         var in = new ByteBufferReadable(key);
         short type = in.readShort();
-        return type == TransactionRecords.TRANSACTION_LOG
-                ? RecordDecoder.decode(type, in, new TransactionLogKey(), value, new TransactionLogValue())
-                : null;
+        if (type != TransactionRecords.TRANSACTION_LOG) {
+            return null;
+        }
+        var record = RecordDecoder.decode(type, in, new TransactionLogKey(), value, new TransactionLogValue());
+        if (record.value() instanceof TransactionLogValue state) {
+            // Callers that only decode must fail where loading would.
+            TransactionRecords.status(state);
+        }
+        return record;
     }
 }

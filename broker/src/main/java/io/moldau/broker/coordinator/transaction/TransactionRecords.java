@@ -66,10 +66,7 @@ final class TransactionRecords {
     }
 
     static TransactionState state(TransactionLogValue value) {
-        var status = TransactionStatus.forId(value.transactionStatus());
-        if (status == null) {
-            throw new MalformedMessageException("a transaction has the status " + value.transactionStatus());
-        }
+        var status = status(value);
         var partitions = new HashSet<TopicPartition>();
         var schemas = value.transactionPartitions();
         if (status != TransactionStatus.EMPTY && schemas != null) {
@@ -88,5 +85,14 @@ final class TransactionRecords {
                 value.transactionStartTimestampMs(),
                 value.transactionLastUpdateTimestampMs(),
                 value.clientTransactionVersion());
+    }
+
+    /// @throws MalformedMessageException if it is unknown
+    static TransactionStatus status(TransactionLogValue value) {
+        var status = TransactionStatus.forId(value.transactionStatus());
+        if (status == null) {
+            throw new MalformedMessageException("a transaction has the status " + value.transactionStatus());
+        }
+        return status;
     }
 }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/// Reads the record batches of a segment or snapshot of Kafka's metadata log.
+/// Reads the record batches of a segment, or of a snapshot of Kafka's metadata log.
 final class KraftFile {
 
     interface Batches {

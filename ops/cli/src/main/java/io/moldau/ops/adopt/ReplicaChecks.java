@@ -1,6 +1,7 @@
 package io.moldau.ops.adopt;
 
 import io.moldau.broker.lifecycle.KafkaTakeover;
+import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.recovery.PartitionMetadataFile;
@@ -64,7 +65,9 @@ final class ReplicaChecks {
                                     + " created, start Kafka once more.");
                 }
                 for (Path folder : folders) {
-                    checkFormat(folder, findings);
+                    if (checkFormat(folder, findings)) {
+                        InternalTopicChecks.check(new TopicPartition(topic.name(), entry.getKey()), folder, findings);
+                    }
                 }
                 if (++replicas % REPLICAS_PER_PROGRESS_LINE == 0) {
                     progress.accept("Checked " + replicas + " replicas");
@@ -119,7 +122,9 @@ final class ReplicaChecks {
     }
 
     /// A KRaft broker writes only v2, so older batches come first: the first batch of each segment shows them.
-    private static void checkFormat(Path folder, Findings findings) throws IOException {
+    ///
+    /// @return whether all batches are v2
+    private static boolean checkFormat(Path folder, Findings findings) throws IOException {
         try (var segments = Files.newDirectoryStream(folder, "*.log")) {
             for (Path segment : segments) {
                 if (beginsBeforeV2(segment)) {
@@ -128,10 +133,11 @@ final class ReplicaChecks {
                             folder + " has records in a message format from before Kafka 0.11.",
                             "Let them expire, delete them with kafka-delete-records.sh, or copy the topic to a new"
                                     + " one.");
-                    return;
+                    return false;
                 }
             }
         }
+        return true;
     }
 
     private static boolean beginsBeforeV2(Path segment) throws IOException {

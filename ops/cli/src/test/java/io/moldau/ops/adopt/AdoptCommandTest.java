@@ -25,6 +25,7 @@ import io.moldau.ops.adopt.kraft.RemoveTopicRecord;
 import io.moldau.ops.adopt.kraft.TopicRecord;
 import io.moldau.ops.adopt.kraft.ZkMigrationStateRecord;
 import io.moldau.ops.cli.Tool;
+import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -34,12 +35,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdoptCommandTest {
 
@@ -153,6 +158,47 @@ class AdoptCommandTest {
                             "error old_message_format");
         }
         assertThat(files()).isEqualTo(before);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({
+        "__consumer_offsets, version 99, 0002000167, 0063",
+        "__consumer_offsets, has no key, , 0000",
+        "__transaction_state, status 9, 0000000174, 0000000000000000000100000000000109ffffffff00000000000000010000000000000001",
+        "__share_group_state, bytes are expected, 0000000167, 0000"
+    })
+    void aRecordThatACoordinatorCannotLoadIsRefused(String topic, String reason, @Nullable String key, String value)
+            throws IOException {
+        Path segment = kafka.createTopic(topic, new Uuid(10, 10));
+        KafkaFiles.append(segment, batchOfUnknownType());
+        assertThat(findings("--check")).as("coordinators skip unknown types").isEmpty();
+
+        var hex = HexFormat.of();
+        KafkaFiles.append(
+                segment,
+                new BatchBuilder()
+                        .baseOffset(1)
+                        .append(0, key == null ? null : hex.parseHex(key), hex.parseHex(value))
+                        .build());
+        assertThat(adopt("--check").toString()).contains(topic + "-0", "at offset 1", reason);
+        assertThat(findings()).containsExactly("error coordinator_record");
+
+        Files.writeString(kafka.data.resolve("log-start-offset-checkpoint"), "0\n1\n" + topic + " 0 2\n");
+        assertThat(findings()).as("below the log start").isEmpty();
+    }
+
+    @Test
+    void aCorruptInternalTopicIsRefusedUnlessItWillBeRecovered() throws IOException {
+        ByteBuffer batch = batchOfUnknownType();
+        KafkaFiles.append(
+                kafka.createTopic("__consumer_offsets", new Uuid(10, 10)), batch.put(batch.limit() - 1, (byte) 1));
+        assertThat(findings()).containsExactly("error corrupt_internal_topic");
+        Files.delete(kafka.data.resolve(".kafka_cleanshutdown"));
+        assertThat(findings()).containsExactly("warning unclean_shutdown", "warning corrupt_internal_topic");
+    }
+
+    private static ByteBuffer batchOfUnknownType() {
+        return new BatchBuilder().append(0, new byte[] {0, 99}, new byte[2]).build();
     }
 
     @Test

@@ -31,18 +31,22 @@ final class KafkaFiles {
         this.data = data;
         this.segment =
                 Files.createDirectories(data.resolve("__cluster_metadata-0")).resolve("%020d.log".formatted(0));
-        Files.createDirectory(data.resolve("orders-0"));
         Files.writeString(data.resolve(".kafka_cleanshutdown"), "{\"version\":0,\"brokerEpoch\":1}");
         Files.writeString(
                 data.resolve("meta.properties"),
                 "version=1\nnode.id=1\ncluster.id=" + CLUSTER + "\ndirectory.id=" + DIRECTORY + "\n");
         append(12, new FeatureLevelRecord().setName("metadata.version").setFeatureLevel((short) 21));
         append(0, new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setLogDirs(List.of(DIRECTORY)));
-        append(2, new TopicRecord().setName("orders").setTopicId(ORDERS));
+        createTopic("orders", ORDERS);
+    }
+
+    /// @return where the first segment of its only partition belongs
+    Path createTopic(String name, Uuid id) throws IOException {
+        append(2, new TopicRecord().setName(name).setTopicId(id));
         append(
                 3,
                 new PartitionRecord()
-                        .setTopicId(ORDERS)
+                        .setTopicId(id)
                         .setPartitionId(0)
                         .setReplicas(List.of(1))
                         .setIsr(List.of(1))
@@ -50,6 +54,7 @@ final class KafkaFiles {
                         .setLeaderEpoch(0)
                         .setPartitionEpoch(0)
                         .setDirectories(List.of(DIRECTORY)));
+        return Files.createDirectory(data.resolve(name + "-0")).resolve("%020d.log".formatted(0));
     }
 
     void configureOrders(String name, String value) throws IOException {
@@ -85,7 +90,7 @@ final class KafkaFiles {
                         .build());
     }
 
-    private static void append(Path file, ByteBuffer batch) throws IOException {
+    static void append(Path file, ByteBuffer batch) throws IOException {
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
         Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
