@@ -47,6 +47,9 @@ public final class BackupComponent implements Component, MetadataPublisher {
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long endedMs;
 
+    /// The phase in the last image that the partitions have applied. The node's image is visible earlier.
+    private volatile Phase appliedPhase = Phase.NONE;
+
     public BackupComponent(
             NodeContext node,
             Optional<ObjectStore> store,
@@ -94,6 +97,7 @@ public final class BackupComponent implements Component, MetadataPublisher {
 
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+        appliedPhase = newImage.backups().restore().getPhase();
         if (!newImage.backups().equals(BackupState.NONE)) {
             look();
         }
@@ -133,7 +137,9 @@ public final class BackupComponent implements Component, MetadataPublisher {
         if (restore.getPhase() == Phase.LOADING) {
             Set<Integer> awaited = RestoreCalls.awaitedBrokers(image);
             if (!awaited.isEmpty()) {
-                return awaited.contains(node.nodeId()) ? new ReplicaLoader(context, partitions, restore).run() : null;
+                return awaited.contains(node.nodeId()) && appliedPhase == Phase.LOADING
+                        ? new ReplicaLoader(context, partitions, restore).run()
+                        : null;
             }
         }
         if (!context.isInCharge()) {
