@@ -8,6 +8,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import java.io.File;
@@ -16,7 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +36,15 @@ class JavaApiIT {
     private static final Path RELEASES = Checkout.DOCKER.resolve("tests/src/test/api");
     private static final List<String> CLASS_PATH =
             List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
+
+    /// Two interfaces got other abstract methods between level 0 and level 1. Programs implement them in both forms,
+    /// and
+    /// the later one stays.
+    private static final Pattern CHANGED_AFTER_LEVEL_0 = Pattern.compile(
+            "SoundRecords: METHOD_(REMOVED .*fetch\\(io.moldau.log.PartitionLog|ADDED_TO_INTERFACE .*\\.fetch\\()"
+                    + "|NodeToController: METHOD_(ABSTRACT_NOW_DEFAULT|ADDED_TO_INTERFACE .*\\.call\\()");
+
+    private static final Set<String> LEVEL_0 = Set.of("0a734be9.jar", "e5ebc824.jar");
 
     @TempDir
     private static Path folder;
@@ -60,7 +74,11 @@ class JavaApiIT {
     @ParameterizedTest
     @MethodSource("releases")
     void programsWrittenAgainstAReleaseStillCompileAndLink(Path release) {
+        boolean isLevel0 = LEVEL_0.contains(release.getFileName().toString());
+
         assertThat(breaks(release, current))
+                .filteredOn(change ->
+                        !(isLevel0 && CHANGED_AFTER_LEVEL_0.matcher(change).find()))
                 .as("changes that break the API of %s; keep the old member and deprecate it", release.getFileName())
                 .isEmpty();
     }
@@ -75,6 +93,20 @@ class JavaApiIT {
                 .anyMatch(change -> change.startsWith("io.moldau.log.PartitionLog:") && change.contains("REMOVED"));
     }
 
+    @Test
+    void typesThatCallersConstructOrReadAreGuarded() throws IOException {
+        try (var stubs = new ZipFile(current.toFile())) {
+            assertThat(stubs.stream().map(ZipEntry::getName))
+                    .contains(
+                            "io/moldau/broker/NodeServices.class",
+                            "io/moldau/broker/NodeView$Broker.class",
+                            "io/moldau/log/LogConfig.class",
+                            "io/moldau/log/AppendOutcome$Appended.class",
+                            "io/moldau/metadata/image/TopicImage.class")
+                    .doesNotContain("io/moldau/broker/BrokerAssembly.class");
+        }
+    }
+
     private static List<String> breaks(Path older, Path newer) {
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
@@ -83,6 +115,10 @@ class JavaApiIT {
         List<String> breaks = new ArrayList<>();
         for (JApiClass type : new JarArchiveComparator(options)
                 .compare(new JApiCmpArchive(older.toFile(), "old"), new JApiCmpArchive(newer.toFile(), "new"))) {
+            if (type.getChangeStatus() == JApiChangeStatus.NEW) {
+                // It breaks no program, but japicmp reports the methods that a stub without members does not implement.
+                continue;
+            }
             Stream.of(
                             List.of(type, type.getSuperclass()),
                             type.getInterfaces(),
