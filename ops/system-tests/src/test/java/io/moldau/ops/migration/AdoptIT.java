@@ -82,6 +82,9 @@ class AdoptIT {
                 var tenant = new Tenant(cluster)) {
             cluster.formatAndStartKafka();
             tenant.moveIn();
+            if (release == Release.KAFKA_4_4) {
+                tenant.joinWithConsumerProtocol();
+            }
             Member first = cluster.members().getFirst();
             boolean threeVoters = layout == Layout.STATIC_VOTERS || layout == Layout.DYNAMIC_VOTERS;
             if (threeVoters) {

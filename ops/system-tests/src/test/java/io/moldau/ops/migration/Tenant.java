@@ -4,6 +4,7 @@ import static io.moldau.ops.migration.MigratingCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.ops.upgrade.ConsumerProtocolGroup;
 import io.moldau.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// The clients of a cluster that is migrated. Its producers stay open from Kafka to Moldau.
+/// The clients of a cluster that is migrated. Its producers and its KIP-848 consumer stay open from Kafka to Moldau.
 final class Tenant implements AutoCloseable {
 
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -56,6 +57,7 @@ final class Tenant implements AutoCloseable {
     private final Admin admin;
     private final KafkaProducer<String, String> idempotent;
     private final KafkaProducer<String, String> transactional;
+    private final ConsumerProtocolGroup group;
     private final List<String> topics = new ArrayList<>(List.of("orders", "payments", "profiles"));
     private Map<String, Object> remembered = Map.of();
 
@@ -64,6 +66,7 @@ final class Tenant implements AutoCloseable {
         this.admin = Admin.create(settings(Map.of()));
         this.idempotent = producer(Map.of());
         this.transactional = producer(Map.of("transactional.id", "payer", "transaction.timeout.ms", "900000"));
+        this.group = new ConsumerProtocolGroup(cluster.bootstrap(), ORDERS.topic());
     }
 
     Admin admin() {
@@ -132,6 +135,11 @@ final class Tenant implements AutoCloseable {
                 "compaction",
                 PATIENCE,
                 () -> read("profiles", "read_uncommitted").size() == 4);
+    }
+
+    /// Needs Kafka 4.0 or later.
+    void joinWithConsumerProtocol() throws Exception {
+        group.addMember(admin);
     }
 
     /// With timestamps that the default retention would delete.
@@ -257,8 +265,9 @@ final class Tenant implements AutoCloseable {
         return values;
     }
 
-    /// The group, both producers and the access rules work as before.
+    /// The groups, both producers and the access rules work as before.
     void assertClientsContinue() throws Exception {
+        group.verify(admin);
         try (var consumer = consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"))) {
             consumer.subscribe(List.of("orders"));
             var offsets = new ArrayList<Long>();
@@ -317,6 +326,7 @@ final class Tenant implements AutoCloseable {
 
     @Override
     public void close() {
+        group.close();
         idempotent.close(Duration.ZERO);
         transactional.close(Duration.ZERO);
         admin.close(Duration.ZERO);

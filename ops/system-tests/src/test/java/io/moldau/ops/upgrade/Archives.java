@@ -1,6 +1,9 @@
 package io.moldau.ops.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +13,17 @@ import java.util.Map;
 final class Archives {
 
     private Archives() {}
+
+    /// No file in the directory names the temporary folder in which it was written.
+    static void assertPortable(Path directory, Path folder) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains(folder.toString()))
+                        .as("%s names a path of this machine", file)
+                        .isFalse();
+            }
+        }
+    }
 
     static void pack(Path directory, Path archive) throws IOException {
         Files.createDirectories(archive.getParent());

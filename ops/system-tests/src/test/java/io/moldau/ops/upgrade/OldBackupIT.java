@@ -7,14 +7,14 @@ import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backup that an earlier release wrote is verified and restored with all its content.
 @Timeout(300)
@@ -24,9 +24,10 @@ class OldBackupIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void restoresWhole() throws Exception {
-        Archives.unpack(archive("faa2dde1"), store());
+    @ParameterizedTest
+    @ValueSource(strings = {"faa2dde1", "62373bb4"})
+    void restoresWhole(String release) throws Exception {
+        Archives.unpack(archive(release), store());
         assertThat(Ran.command("backup", "verify", "--all", "--url", "file:" + store())
                         .succeeded())
                 .contains("Verified 1 cut");
@@ -52,13 +53,7 @@ class OldBackupIT {
             StoredContent.write(cluster);
             Ran.command("backup", "create", "-b", cluster.bootstrap()).succeeded();
         }
-        try (var files = Files.walk(store())) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                        .as("%s names no path of this machine", file)
-                        .doesNotContain(folder.toString());
-            }
-        }
+        Archives.assertPortable(store(), folder);
         Archives.pack(store(), archive(System.getProperty(StoreDirectoriesIT.RELEASE)));
     }
 

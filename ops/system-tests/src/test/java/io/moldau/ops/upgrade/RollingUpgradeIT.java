@@ -31,16 +31,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Three nodes of the previous release are upgraded, rolled back, upgraded again and finalized, in the way that
+/// Three nodes of an earlier release are upgraded, rolled back, upgraded again and finalized, in the way that
 /// ops/docs/upgrade.md describes. Meanwhile a producer writes with acks=all, and two groups copy its records in
-/// transactions. Every mix of releases also creates and deletes a topic and commits an offset.
-@EnabledIfSystemProperty(named = PreviousRelease.LAUNCHER, matches = ".+")
+/// transactions. Every mix of releases also creates and deletes a topic and commits an offset. A KIP-848 group gets
+/// a member under the old release, under the new one before the rollback, and after finalizing.
 @Timeout(1200)
 @RunsIn(Part.UPGRADE)
 class RollingUpgradeIT {
@@ -49,7 +49,6 @@ class RollingUpgradeIT {
     private static final String TOPIC = "orders";
     private static final TopicPartition READ = new TopicPartition(TOPIC, 0);
     private static final int PARTITIONS = 3;
-    private static final int PREVIOUS_LEVEL = MoldauVersion.LATEST.level() - 1;
     private static final Pattern BLOCKS = Pattern.compile("(?m)^ *(\\d+) .* blocks *$");
 
     private static final String CLASSIC_COPY = "copy-classic";
@@ -60,19 +59,35 @@ class RollingUpgradeIT {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest(name = "dynamic voters: {0}")
-    @ValueSource(booleans = {false, true})
-    void nothingIsLost(boolean dynamic) throws Exception {
+    /// The highest level of the release that the cluster is founded with.
+    private int previousLevel;
+
+    @Test
+    @RunsIn(Part.CI)
+    void fromTheLastRelease() throws Exception {
+        upgradeFrom("62373bb4", 4, false);
+    }
+
+    @ParameterizedTest(name = "{0}, dynamic voters: {2}")
+    @CsvSource({"0a734be9, 0, false", "0a734be9, 0, true", "62373bb4, 4, false", "62373bb4, 4, true"})
+    void fromEachRelease(String commit, int level, boolean dynamic) throws Exception {
+        upgradeFrom(commit, level, dynamic);
+    }
+
+    private void upgradeFrom(String commit, int level, boolean dynamic) throws Exception {
+        previousLevel = level;
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
                 .combined(3)
                 .with("offsets.topic.num.partitions", "3")
                 .with("transaction.state.log.num.partitions", "3")
+                .with("group.consumer.min.heartbeat.interval.ms", "200")
+                .with("group.consumer.heartbeat.interval.ms", "200")
                 // Each release must also read the other's snapshots.
                 .with("metadata.log.max.record.bytes.between.snapshots", "2048");
         if (dynamic) {
             plan.dynamicQuorum().with("controller.quorum.auto.join.enable", "true");
         }
-        Path previous = PreviousRelease.launcher();
+        Path previous = PreviousRelease.launcher(commit);
         try (var cluster = ClusterProcesses.prepare(plan)) {
             for (var node : cluster.nodes()) {
                 node.useLauncher(previous);
@@ -89,28 +104,36 @@ class RollingUpgradeIT {
             changeMetadata(cluster);
             try (var load = new PacedLoad(cluster.bootstrap(), TOPIC, PARTITIONS);
                     var classic = new CopyingLoad(cluster.bootstrap(), TOPIC, CLASSIC_COPY, "classic");
-                    var consumer = new CopyingLoad(cluster.bootstrap(), TOPIC, CONSUMER_COPY, "consumer")) {
+                    var consumer = new CopyingLoad(cluster.bootstrap(), TOPIC, CONSUMER_COPY, "consumer");
+                    var group = new ConsumerProtocolGroup(cluster.bootstrap(), TOPIC)) {
                 Runnable progress = () -> {
                     load.awaitProgress();
                     classic.awaitProgress();
                     consumer.awaitProgress();
                 };
+                group.addMember(cluster.view().admin());
                 var old = new TreeSet<>(List.of(1, 2, 3));
                 for (Path launcher : List.of(NodeProcess.launcher(), previous, NodeProcess.launcher())) {
+                    if (launcher.equals(previous)) {
+                        group.addMember(cluster.view().admin());
+                    }
                     for (var node : cluster.nodes()) {
                         progress.run();
                         restart(cluster, node, launcher);
                         var _ = launcher.equals(previous) ? old.add(node.id()) : old.remove(node.id());
                         verifyBlockers(cluster, old);
                         verifyMetadata(cluster);
+                        group.verify(cluster.view().admin());
                         changeMetadata(cluster);
                     }
                 }
                 finalizeUpgrade(cluster);
+                group.addMember(cluster.view().admin());
                 progress.run();
                 changeMetadata(cluster);
                 verifyRollbackIsRefused(cluster, cluster.node(1), previous);
                 progress.run();
+                group.verify(cluster.view().admin());
                 load.verify();
                 classic.verify(PARTITIONS);
                 consumer.verify(PARTITIONS);
@@ -134,7 +157,7 @@ class RollingUpgradeIT {
     }
 
     /// The status names exactly these nodes, and while there is one, nothing is finalized.
-    private static void verifyBlockers(ClusterProcesses cluster, Set<Integer> expected) {
+    private void verifyBlockers(ClusterProcesses cluster, Set<Integer> expected) {
         var status = new AtomicReference<>("");
         Await.until(
                 "nodes " + expected + " to block",
@@ -142,7 +165,7 @@ class RollingUpgradeIT {
                 () -> {
                     String text = upgrade(cluster, "status").output();
                     status.set(text);
-                    return text.contains(MoldauVersion.FEATURE + ": " + PREVIOUS_LEVEL)
+                    return text.contains(MoldauVersion.FEATURE + ": " + previousLevel)
                             && BLOCKS.matcher(text)
                                     .results()
                                     .map(row -> Integer.parseInt(row.group(1)))

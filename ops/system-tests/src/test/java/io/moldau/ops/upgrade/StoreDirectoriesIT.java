@@ -1,12 +1,8 @@
 package io.moldau.ops.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -40,14 +36,7 @@ class StoreDirectoriesIT {
                 case KILLED -> node.kill();
             }
             Path data = node.plan().data();
-            try (var files = Files.walk(data)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .contains(folder.toString()))
-                            .as("%s names a path of this machine", file)
-                            .isFalse();
-                }
-            }
+            Archives.assertPortable(data, folder);
             Archives.pack(data, stored.archive(System.getProperty(RELEASE)));
         }
     }
