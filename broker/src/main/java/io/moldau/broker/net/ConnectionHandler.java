@@ -498,12 +498,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /// A response that names leaders or coordinators would go stale behind a waiting request, and a produce waits
     /// longest just when a broker has died. librdkafka then returns to the dead broker, and 2.0 can stay there.
+    /// Offsets go stale too: an end offset from before the preceding fetch gives the Java consumer a negative lag.
     private boolean mustWaitForTurn() {
         if (sequencer.open() == 0) {
             return false;
         }
         short key = frames.apiKey();
-        return key == ApiKey.METADATA.id() || key == ApiKey.FIND_COORDINATOR.id();
+        return key == ApiKey.METADATA.id()
+                || key == ApiKey.FIND_COORDINATOR.id()
+                || key == ApiKey.LIST_OFFSETS.id()
+                || key == ApiKey.OFFSET_FOR_LEADER_EPOCH.id()
+                || key == ApiKey.OFFSET_FETCH.id();
     }
 
     private boolean mustPause() {

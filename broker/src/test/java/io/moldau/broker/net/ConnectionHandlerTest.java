@@ -22,8 +22,11 @@ import io.moldau.wire.message.FindCoordinatorRequestData;
 import io.moldau.wire.message.FindCoordinatorResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
 import io.moldau.wire.message.HeartbeatResponseData;
+import io.moldau.wire.message.ListOffsetsRequestData;
 import io.moldau.wire.message.MetadataRequestData;
 import io.moldau.wire.message.MetadataResponseData;
+import io.moldau.wire.message.OffsetFetchRequestData;
+import io.moldau.wire.message.OffsetForLeaderEpochRequestData;
 import io.moldau.wire.message.ProduceRequestData;
 import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.BufferRecords;
@@ -42,6 +45,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConnectionHandlerTest {
 
@@ -123,6 +128,12 @@ class ConnectionHandlerTest {
                     served.add("coordinator");
                     context.respond(new FindCoordinatorResponseData());
                 })
+                .on(ApiKey.LIST_OFFSETS, ListOffsetsRequestData.class, (_, _) -> served.add("offsets"))
+                .on(
+                        ApiKey.OFFSET_FOR_LEADER_EPOCH,
+                        OffsetForLeaderEpochRequestData.class,
+                        (_, _) -> served.add("offsets"))
+                .on(ApiKey.OFFSET_FETCH, OffsetFetchRequestData.class, (_, _) -> served.add("offsets"))
                 .on(ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, (context, request) -> {
                     served.add(request.groups().size() + " groups");
                     var group = new DescribeGroupsResponseData.DescribedGroup().setProtocolData("x".repeat(30_000));
@@ -481,6 +492,21 @@ class ConnectionHandlerTest {
         channel.runPendingTasks();
         assertThat(served).containsExactly("first", "metadata", "second", "coordinator");
         assertThat(channel.config().isAutoRead()).isTrue();
+        channel.finishAndReleaseAll();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LIST_OFFSETS", "OFFSET_FOR_LEADER_EPOCH", "OFFSET_FETCH"})
+    void offsetsAreLookedUpOnlyWhenTheResponseCanBeSent(ApiKey api) {
+        EmbeddedChannel channel = connect(NetworkConfig.DEFAULTS);
+        answerAtOnce = false;
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(join(heartbeat(0, "first"), Frames.request(api, V4, 1, api.newRequest()))));
+        assertThat(served).containsExactly("first");
+
+        waiting.getFirst().respond(new HeartbeatResponseData());
+        channel.runPendingTasks();
+        assertThat(served).containsExactly("first", "offsets");
         channel.finishAndReleaseAll();
     }
 

@@ -111,7 +111,7 @@ final class RequestCatalog {
     static final MetricDefinition READING_PAUSED = gauge(
             "moldau_connections_reading_paused",
             "Muted connections: too many requests in flight, too many unsent bytes, no request memory, an exceeded"
-                    + " quota, or a Metadata or FindCoordinator request behind an unfinished one.",
+                    + " quota, or a request for leaders, coordinators or offsets behind an unfinished one.",
             LISTENER);
     static final MetricDefinition READING_PAUSES =
             counter("moldau_connections_reading_pauses_total", "How often reading was paused.", LISTENER);
