@@ -51,8 +51,6 @@
           <!-- Many clusters at a time live in this JVM, and nothing is measured. -->
           <argLine>${moldau.jvm.flags} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Xms1g -Xmx3g ${moldau.test.flags}</argLine>
           <reuseForks>false</reuseForks>
-          <!-- A suite is one test method, which repeats single tests by itself. -->
-          <rerunFailingTestsCount>0</rerunFailingTestsCount>
         </configuration>
       </plugin>
     </plugins>

@@ -18,7 +18,9 @@ public final class Expectations {
         /// It is run and must fail.
         FAILS,
         /// It is run while no other test of this kind is.
-        SERIAL
+        SERIAL,
+        /// It is run while no other test is.
+        ALONE
     }
 
     private record Entry(Kind kind, String reason, String name, Pattern pattern) {}

@@ -7,7 +7,6 @@ import io.moldau.suites.Expectations.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assertions;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.DynamicTest;
 public final class SuiteRun {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("moldau.suite.only", ""));
     private static final int PARALLEL = Integer.getInteger("moldau.suite.parallel", 6);
-    private static final boolean RETRY = Boolean.parseBoolean(System.getProperty("moldau.suite.retry", "true"));
 
     private final Expectations expectations;
     private final Path folder;
@@ -49,6 +48,7 @@ public final class SuiteRun {
     /// Returns a verdict on each test once all have ended: some take over standard output meanwhile.
     public List<DynamicTest> run(Map<String, Callable<Outcome>> tests) {
         List<DynamicTest> verdicts = new ArrayList<>();
+        List<Runnable> alone = new ArrayList<>();
         try (var parallel = Executors.newFixedThreadPool(PARALLEL);
                 var serial = Executors.newSingleThreadExecutor()) {
             tests.forEach((name, test) -> {
@@ -58,13 +58,18 @@ public final class SuiteRun {
                 Optional<String> skip = expectations.reason(Kind.SKIP, name);
                 if (skip.isPresent()) {
                     verdicts.add(dynamicTest(name, () -> Assumptions.abort(skip.get())));
+                } else if (expectations.reason(Kind.ALONE, name).isPresent()) {
+                    var outcome = new FutureTask<>(() -> runAndRecord(test));
+                    alone.add(outcome);
+                    verdicts.add(dynamicTest(name, () -> judge(outcome.get())));
                 } else {
                     var executor = expectations.reason(Kind.SERIAL, name).isPresent() ? serial : parallel;
                     Future<Outcome> outcome = executor.submit(() -> runAndRecord(test));
-                    verdicts.add(dynamicTest(name, () -> judge(secondTry(outcome.get(), test))));
+                    verdicts.add(dynamicTest(name, () -> judge(outcome.get())));
                 }
             });
         }
+        alone.forEach(Runnable::run);
         verdicts.add(dynamicTest(
                 "every listed test exists",
                 () -> assertThat(expectations.unused(tests.keySet())).isEmpty()));
@@ -85,18 +90,6 @@ public final class SuiteRun {
                         outcome.detail().replace('\n', ' '));
         Files.writeString(results(), line, StandardOpenOption.APPEND);
         return outcome;
-    }
-
-    /// Many tests allow a step a second or two, which a busy machine does not keep. Both tries stay in the results.
-    private Outcome secondTry(Outcome first, Callable<Outcome> test) throws Exception {
-        if (!RETRY
-                || first.status() != Outcome.Status.FAILED
-                || expectations.objection(first).isEmpty()) {
-            return first;
-        }
-        System.out.println(first.test() + " is run again, alone. It failed with: " + first.detail());
-        Files.move(log(first.test()), log(first.test() + ".first"), StandardCopyOption.REPLACE_EXISTING);
-        return runAndRecord(test);
     }
 
     private void judge(Outcome outcome) {

@@ -2,10 +2,17 @@ package io.moldau.suites.kafka;
 
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.common.acl.AclEntry;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.suites.SuiteNode;
+import io.moldau.testing.Await;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +63,10 @@ import scala.jdk.javaapi.CollectionConverters;
 /// A node of Moldau in the shape of Kafka's server objects, as far as tests use these to stop and start a node, to find
 /// its port, and to wait until it knows of something.
 public final class ServerFacades {
+    /// The longest pause of a client between attempts to connect, with jitter. Tests assume that it is over when a
+    /// broker has restarted: during it, a share consumer fails acknowledgements without sending them.
+    private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(1200);
+
     private final SuiteNode node;
     private final Map<String, String> settings;
 
@@ -89,13 +100,36 @@ public final class ServerFacades {
 
     private <T> Facade<T> server(Class<T> type) {
         return Facade.of(type)
-                .does("startup", node::start)
+                .does("startup", this::restart)
                 .does("shutdown", node::stop)
                 .does("awaitShutdown", node::stop)
                 .on("config", _ -> new KafkaConfig(settings, false))
                 .on("clusterId", _ -> node.node().clusterId())
                 .on("authorizerPlugin", _ -> authorizer())
                 .on("socketServer", _ -> Facade.of(SocketServer.class, "boundPort", call -> port(call.getArgument(0))));
+    }
+
+    /// Tests delete the marker of a clean shutdown to simulate lost data. The run marks would prove that the machine
+    /// kept running and nothing was lost, so they are deleted with it.
+    private void restart() {
+        if (!node.isRunning()) {
+            for (String directory : settings.getOrDefault("log.dirs", "").split(",", -1)) {
+                if (!Files.exists(Path.of(directory, CleanShutdownMarker.FILE_NAME))) {
+                    deleteRunMarks(directory);
+                }
+            }
+        }
+        node.start();
+        Await.pass(RECONNECT_BACKOFF);
+    }
+
+    private static void deleteRunMarks(String directory) {
+        try {
+            Files.deleteIfExists(Path.of(directory, "moldau-run"));
+            Files.deleteIfExists(Path.of(directory, "moldau-run-witness"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private MetadataImage image() {
