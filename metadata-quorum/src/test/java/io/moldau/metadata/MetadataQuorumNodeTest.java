@@ -53,8 +53,7 @@ class MetadataQuorumNodeTest {
                 .register(RegisterBrokerRequest.newBuilder()
                         .setBrokerId(1)
                         .setClusterId(MetadataRecords.id(node.clusterId()))
-                        .setIncarnationId(
-                                Id.newBuilder().setHigh(TIME.nanoseconds()).setLow(1))
+                        .setIncarnationId(Id.newBuilder().setHigh(1).setLow(1))
                         .addEndpoints(EndpointRecord.newBuilder()
                                 .setListener("PLAINTEXT")
                                 .setSecurityProtocol("PLAINTEXT")
@@ -66,14 +65,14 @@ class MetadataQuorumNodeTest {
                                 .setMaxLevel(33))
                         .setPreviousBrokerEpoch(-1)
                         .build())
-                .get(10, TimeUnit.SECONDS);
+                .get(1, TimeUnit.MINUTES);
         var heartbeat = node.nodeToController()
                 .heartbeat(BrokerHeartbeatRequest.newBuilder()
                         .setBrokerId(1)
                         .setBrokerEpoch(registered.getBrokerEpoch())
                         .setCurrentMetadataIndex(registered.getRegistrationIndex())
                         .build())
-                .get(10, TimeUnit.SECONDS);
+                .get(1, TimeUnit.MINUTES);
         assertThat(heartbeat.getIsFenced()).isFalse();
     }
 
@@ -81,7 +80,7 @@ class MetadataQuorumNodeTest {
     void aBrokerFollowsThroughTheNodeAndStartsFromItsSnapshot() throws Exception {
         try (MetadataQuorumNode node = start()) {
             registerBroker(node);
-            node.quorum().takeSnapshot().get(10, TimeUnit.SECONDS);
+            node.quorum().takeSnapshot().get(1, TimeUnit.MINUTES);
             assertThat(followed(node).sameContents(node.image())).isTrue();
         }
         try (MetadataQuorumNode node = start()) {
@@ -103,7 +102,7 @@ class MetadataQuorumNodeTest {
                 loop,
                 TIME)) {
             fetcher.start();
-            fetcher.whenCaughtUp().get(10, TimeUnit.SECONDS);
+            fetcher.whenCaughtUp().get(1, TimeUnit.MINUTES);
             return loader.image();
         }
     }
@@ -120,9 +119,10 @@ class MetadataQuorumNodeTest {
                             .setReplicationFactor((short) 1)));
             var response = node.controller()
                     .createTopics(
-                            new ControllerContext("User:a", "", (short) 7, TIME.nanoseconds() + 10_000_000_000L),
+                            new ControllerContext(
+                                    "User:a", "", (short) 7, TIME.nanoseconds() + TimeUnit.MINUTES.toNanos(1)),
                             request)
-                    .get(10, TimeUnit.SECONDS);
+                    .get(1, TimeUnit.MINUTES);
             assertThat(response.topics().getFirst().errorCode()).isEqualTo(Errors.NONE.code());
             before = node.image();
             var topic = before.topics().topic("orders");

@@ -121,6 +121,7 @@ public final class Admission implements AutoCloseable {
     private final SecondCluster secondCluster;
     private final SurveySchedule surveys = new SurveySchedule();
     private final RecentLogs recentLogs = new RecentLogs();
+    private final FoundingWitness witness;
     private final Time time;
     private final Hazards hazards;
     private final AdmissionThread thread;
@@ -157,6 +158,7 @@ public final class Admission implements AutoCloseable {
         if (copy != null) {
             ownStatus.adopted(copy);
         }
+        this.witness = new FoundingWitness(settings.fixedIds());
         this.clones = new CloneSearch(settings, hazards, faults);
         this.secondCluster = new SecondCluster(settings, hazards, faults, startNanos);
         this.thread = new AdmissionThread(settings.nodeId(), this, faults);
@@ -183,6 +185,7 @@ public final class Admission implements AutoCloseable {
     }
 
     private synchronized void begin() throws IOException {
+        witness.observe(status(null));
         if (!isWaiting()) {
             discardOrder();
             admitted.complete(null);
@@ -251,6 +254,7 @@ public final class Admission implements AutoCloseable {
             }
             succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), memberState());
             ControllerStatus own = status(memberState());
+            witness.observe(theirs);
             if (peers.learn(theirs, own)) {
                 surveys.request();
             }
@@ -537,6 +541,7 @@ public final class Admission implements AutoCloseable {
         ControllerStatus own = status(state);
         for (ControllerStatus theirs : result.statuses().values()) {
             succession.learn(MetadataRecords.uuids(theirs.getSupersededIncarnationsList()), state);
+            witness.observe(theirs);
         }
         peers.learn(result, own);
         standing.surveyed(recentLogs.complete(result, now));
@@ -574,7 +579,7 @@ public final class Admission implements AutoCloseable {
 
     private void decide(ControllerStatus own) throws IOException {
         OperatorOrder order = OperatorOrder.take(settings.directory());
-        switch (AdmissionRules.decide(settings, own, standing.survey(), order)) {
+        switch (AdmissionRules.decide(settings, own, standing.survey(), order, witness.sawAllEmpty())) {
             case AdmissionRules.Found(Optional<Uuid> id) -> found(id, order == OperatorOrder.FOUND);
             case AdmissionRules.Second(Uuid id) -> {
                 adoption.markOutdated();

@@ -37,17 +37,17 @@ final class AdmissionRules {
 
     private AdmissionRules() {}
 
+    /// @param sawAllEmpty see [FoundingWitness]
     static Verdict decide(
-            AdmissionSettings settings, ControllerStatus own, Survey survey, @Nullable OperatorOrder order) {
+            AdmissionSettings settings,
+            ControllerStatus own,
+            Survey survey,
+            @Nullable OperatorOrder order,
+            boolean sawAllEmpty) {
         List<ControllerStatus> others = List.copyOf(survey.statuses().values());
         Optional<String> mismatch = mismatch(settings, own, survey);
         if (mismatch.isPresent()) {
             return new Wait(Hazard.VOTERS_MISMATCH, mismatch.get());
-        }
-        if (own.getHasLog() || !survey.older().isEmpty() || others.stream().anyMatch(ControllerStatus::getHasLog)) {
-            return order == OperatorOrder.RESUME && settings.isFixed()
-                    ? new Resume()
-                    : new Wait(Hazard.VOTER_RECOVERING, recovering(settings, survey));
         }
         List<ControllerStatus> all =
                 Stream.concat(Stream.of(own), others.stream()).toList();
@@ -55,6 +55,14 @@ final class AdmissionRules {
                 .filter(ControllerStatus::hasClusterId)
                 .map(status -> MetadataRecords.uuid(status.getClusterId()))
                 .findFirst());
+        if (own.getHasLog() || !survey.older().isEmpty() || others.stream().anyMatch(ControllerStatus::getHasLog)) {
+            if (sawAllEmpty && survey.older().isEmpty()) {
+                return found;
+            }
+            return order == OperatorOrder.RESUME && settings.isFixed()
+                    ? new Resume()
+                    : new Wait(Hazard.VOTER_RECOVERING, recovering(settings, survey));
+        }
         boolean ordered = order == OperatorOrder.FOUND
                 || (settings.isFixed() && others.stream().anyMatch(ControllerStatus::getFoundingOrdered));
         if (!AdoptionRules.copies(all).isEmpty()) {

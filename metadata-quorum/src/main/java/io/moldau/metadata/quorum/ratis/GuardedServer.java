@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class GuardedServer {
 
     private final RaftServer server;
+    private final JoiningVoter joining;
     private final OwnLog log;
     private final LogGuard guard;
     private final Admission admission;
@@ -37,8 +39,14 @@ final class GuardedServer {
     private final LogWrites writes = new LogWrites();
 
     GuardedServer(
-            RaftServer server, OwnLog log, LogGuard guard, Admission admission, RaftNames names, VoteSealing votes) {
-        this.server = server;
+            RaftServer.Division division,
+            OwnLog log,
+            LogGuard guard,
+            Admission admission,
+            RaftNames names,
+            VoteSealing votes) {
+        this.server = division.getRaftServer();
+        this.joining = new JoiningVoter(division);
         this.log = log;
         this.guard = guard;
         this.admission = admission;
@@ -153,10 +161,13 @@ final class GuardedServer {
         checkAddressee(request.getServerRequest());
         guard.check(request);
         admission.leadershipInDoubt();
-        if (!admission.mayVoteFor(position(request.getCandidateLastEntry()))) {
+        LogPosition candidate = position(request.getCandidateLastEntry());
+        if (!admission.mayVoteFor(candidate)) {
             throw new IOException("this voter is recovering, or knows of committed entries that the candidate lacks");
         }
-        RequestVoteReplyProto reply = server.requestVote(recognized(request));
+        RequestVoteReplyProto reply = joining.isJoining()
+                ? joining.vote(recognized(request), candidate.reaches(position(log.last())))
+                : server.requestVote(recognized(request));
         votes.answering(request, reply);
         // A candidate ignores the vote of an empty log (RATIS-1995). That would also hit a founder that has no entry
         // yet and a voter that an operator resumed; the admission has already decided whose vote counts.
@@ -165,18 +176,19 @@ final class GuardedServer {
 
     /// Ratis refuses a candidate that is not among the voters in its log. A voter that was down while others
     /// were added would then block every election that needs its vote. For such a candidate with a longer log,
-    /// Ratis is asked in this voter's own name: it compares terms and logs, and grants no further vote in that
-    /// term to a voter that it knows. [VoteMark] has the real candidate, and refuses any other.
+    /// Ratis is asked in the name of a voter that it knows, and compares terms and logs. [VoteMark] has the real
+    /// candidate, and refuses any other in that term.
     private RequestVoteRequestProto recognized(RequestVoteRequestProto request) {
         RaftRpcRequestProto header = request.getServerRequest();
         String candidate = header.getRequestorId().toStringUtf8();
+        RaftPeerId substitute = log.substituteFor(candidate);
         if (Voter.isFixed(candidate)
-                || !log.isStranger(candidate)
+                || substitute == null
                 || position(log.last()).reaches(position(request.getCandidateLastEntry()))) {
             return request;
         }
         return request.toBuilder()
-                .setServerRequest(header.toBuilder().setRequestorId(header.getReplyId()))
+                .setServerRequest(header.toBuilder().setRequestorId(substitute.toByteString()))
                 .build();
     }
 

@@ -3,6 +3,11 @@ package io.moldau.metadata.quorum.ratis;
 import io.moldau.common.time.Time;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -11,58 +16,90 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives this node's leadership to the best follower. Thread-safe.
+/// Gives this node's leadership to a follower. Thread-safe.
+///
+/// Ratis' transfer stops writes until another voter leads or the time is over. By itself it would ask one follower
+/// once, though that one may be recovering, starting or gone. So this asks all in turn until one starts an election.
 final class LeaderHandover {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
 
+    private static final long RETRY_MS = 25;
+
     private final RaftMember member;
-    private final RatisQuorumConfig config;
     private final Time time;
 
-    LeaderHandover(RaftMember member, RatisQuorumConfig config, Time time) {
+    LeaderHandover(RaftMember member, Time time) {
         this.member = member;
-        this.config = config;
         this.time = time;
     }
 
-    void resign(long timeoutMs) {
-        RaftServer current = member.server;
+    synchronized void resign(long timeoutMs) {
         RaftServer.Division own = member.division;
-        if (current == null
-                || own == null
+        if (own == null
                 || !own.getInfo().isLeader()
-                || own.getRaftConf().getCurrentPeers().size() < 2) {
+                || !(own.getRaftServer().getServerRpc() instanceof TransportRpc rpc)) {
             return;
         }
-        RaftPeerId best = bestFollower(current);
-        if (best == null) {
+        List<RaftPeerId> followers = followers(own, rpc);
+        if (followers.isEmpty()) {
             return;
         }
         try {
-            RaftClientReply reply = current.transferLeadership(new TransferLeadershipRequest(
-                    member.clientId, member.selfId, member.groupId, member.callIds.incrementAndGet(), best, timeoutMs));
-            if (!reply.isSuccess()) {
-                LOG.info(
-                        "leadership of the metadata quorum was not handed over: {}",
-                        String.valueOf(reply.getException()));
+            var request = rpc.nextElectionRequest();
+            CompletableFuture<RaftClientReply> transfer = own.getRaftServer()
+                    .transferLeadershipAsync(new TransferLeadershipRequest(
+                            member.clientId,
+                            member.selfId,
+                            member.groupId,
+                            member.callIds.incrementAndGet(),
+                            followers.getFirst(),
+                            timeoutMs))
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
+            CompletableFuture.anyOf(request, transfer).get();
+            for (int attempt = 0; !transfer.isDone(); attempt++) {
+                // A follower that hangs must leave time for another.
+                if (offer(rpc, followers.get(attempt % followers.size()), request.get(), timeoutMs / 2)) {
+                    break;
+                }
+                transfer.copy()
+                        .completeOnTimeout(null, RETRY_MS, TimeUnit.MILLISECONDS)
+                        .get();
             }
-        } catch (IOException e) {
-            LOG.info("leadership of the metadata quorum was not handed over: {}", e.getMessage());
+            RaftClientReply reply = transfer.get();
+            if (own.getInfo().isLeader()) {
+                logFailure(reply.getException());
+            }
+        } catch (IOException | ExecutionException e) {
+            logFailure(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    /// The follower that has most of the log, out of those that answer: waiting for one that is gone would only delay
-    /// this node's own end.
-    private @Nullable RaftPeerId bestFollower(RaftServer current) {
-        if (!(current.getServerRpc() instanceof TransportRpc rpc)) {
-            return null;
+    private static boolean offer(
+            TransportRpc rpc, RaftPeerId follower, StartLeaderElectionRequestProto request, long timeoutMs) {
+        try {
+            return rpc.startElection(follower, request, timeoutMs);
+        } catch (IOException e) {
+            LOG.debug("voter {} does not take over the leadership", follower, e);
+            return false;
         }
-        long heardSinceMs = time.milliseconds() - config.rpcTimeoutMaxMs();
+    }
+
+    /// The voters that respond, longest log first. Waiting for one that is gone would only delay this node's shutdown.
+    private List<RaftPeerId> followers(RaftServer.Division own, TransportRpc rpc) {
+        long heardSinceMs = time.milliseconds() - own.properties().maxRpcTimeoutMs();
         return rpc.progress().entrySet().stream()
                 .filter(follower -> follower.getValue().lastAnswerMs() >= heardSinceMs)
-                .max(Comparator.comparingLong(follower -> follower.getValue().matchIndex()))
+                .sorted(Comparator.comparingLong(
+                        follower -> -follower.getValue().matchIndex()))
                 .map(follower -> RaftPeerId.valueOf(follower.getKey()))
-                .orElse(null);
+                .filter(follower -> own.getRaftConf().getPeer(follower) != null)
+                .toList();
+    }
+
+    private static void logFailure(@Nullable Exception cause) {
+        LOG.info("leadership of the metadata quorum was not handed over: {}", String.valueOf(cause));
     }
 }

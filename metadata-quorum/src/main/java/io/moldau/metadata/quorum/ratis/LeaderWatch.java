@@ -38,17 +38,16 @@ final class LeaderWatch {
     private static final long HOLD_MS = 10_000;
     private static final long REQUEST_TIMEOUT_MS = 2 * HOLD_MS;
     private static final long PROBE_TIMEOUT_MS = 300;
-    private static final long AGREEMENT_TIMEOUT_MS = 500;
     private static final long RETRY_MS = 250;
-    /// An answer that takes longer is not waited for when a majority has agreed.
-    private static final long SLOWEST_ANSWER_MS = 100;
+    /// Once a majority has agreed, the other responses get this fraction of the election timeout.
+    private static final int SLOW_RESPONSE_DIVISOR = 5;
     /// More followers than any quorum has.
     private static final int MAX_HELD = 32;
 
     private static final byte NO = 0;
     private static final byte YES = 1;
     /// No, since the one that is asked will stand itself.
-    private static final byte I_AM_BETTER = 2;
+    static final byte I_AM_BETTER = 2;
 
     /// What this node knows of the quorum.
     interface Quorum {
@@ -78,13 +77,20 @@ final class LeaderWatch {
     private final RaftTransport transport;
     private final PeerAddresses addresses;
     private final ScheduledExecutorService loop;
+    private final long electionTimeoutMs;
 
     // The maintenance thread's.
     private @Nullable Leader watched;
     private @Nullable Leader gone;
     private final Map<String, CompletableFuture<ByteBuffer>> held = new HashMap<>();
 
-    LeaderWatch(Quorum quorum, RaftTransport transport, PeerAddresses addresses, ScheduledExecutorService loop) {
+    LeaderWatch(
+            Quorum quorum,
+            RaftTransport transport,
+            PeerAddresses addresses,
+            ScheduledExecutorService loop,
+            long electionTimeoutMs) {
+        this.electionTimeoutMs = electionTimeoutMs;
         this.quorum = quorum;
         this.transport = transport;
         this.addresses = addresses;
@@ -181,7 +187,7 @@ final class LeaderWatch {
                 .put(hold ? YES : NO)
                 .put(note)
                 .flip();
-        return send(leader.key(), RaftMessage.WATCH, request, hold ? REQUEST_TIMEOUT_MS : AGREEMENT_TIMEOUT_MS);
+        return send(leader.key(), RaftMessage.WATCH, request, hold ? REQUEST_TIMEOUT_MS : electionTimeoutMs);
     }
 
     private CompletableFuture<Boolean> send(String key, RaftMessage kind, ByteBuffer request, long timeoutMs) {
@@ -230,10 +236,10 @@ final class LeaderWatch {
         var poll = new Poll(others.size(), (quorum.voters().size() / 2 + 1) - 1, () -> enqueue(() -> stand(leader)));
         ByteBuffer note = quorum.note(leader).encode();
         for (String voter : others) {
-            ask(voter, RaftMessage.LEADER_GONE, note.duplicate(), AGREEMENT_TIMEOUT_MS)
+            ask(voter, RaftMessage.LEADER_GONE, note.duplicate(), electionTimeoutMs)
                     .whenComplete((answer, failure) -> enqueue(() -> poll.answered(failure == null ? answer : NO)));
         }
-        later(SLOWEST_ANSWER_MS, poll::close);
+        later(electionTimeoutMs / SLOW_RESPONSE_DIVISOR, poll::close);
         // Whoever should stand in the place of this node may not get to it.
         later(RETRY_MS, () -> {
             if (isWatched(leader)) {
@@ -335,7 +341,7 @@ final class LeaderWatch {
                 PeerNote note = PeerNote.decode(request);
                 var leader = new Leader(note.leader(), note.term());
                 if (!leader.equals(quorum.leader())) {
-                    answer.complete(bytes(NO));
+                    answer.complete(refusal(leader));
                     return;
                 }
                 isGone(leader).thenAccept(refused -> enqueue(() -> judge(note, leader, refused, answer)));
@@ -348,7 +354,7 @@ final class LeaderWatch {
 
     private void judge(PeerNote note, Leader leader, boolean refused, CompletableFuture<ByteBuffer> answer) {
         if (!refused || !leader.equals(quorum.leader())) {
-            answer.complete(bytes(NO));
+            answer.complete(refusal(leader));
             return;
         }
         PeerNote own = quorum.note(leader);
@@ -362,6 +368,12 @@ final class LeaderWatch {
             gone = leader;
             seekAgreement(leader);
         }
+    }
+
+    /// A node that has found the leader gone and no longer follows it takes part in an election. A second candidate
+    /// would split the votes.
+    private ByteBuffer refusal(Leader leader) {
+        return bytes(leader.equals(gone) && !leader.equals(quorum.leader()) ? I_AM_BETTER : NO);
     }
 
     private static ByteBuffer bytes(byte value) {

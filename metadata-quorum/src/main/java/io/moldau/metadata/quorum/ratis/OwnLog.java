@@ -6,8 +6,10 @@ import io.moldau.metadata.quorum.AppliedMetadata;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import java.io.IOException;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -38,12 +40,18 @@ final class OwnLog {
         return division.getInfo().getCurrentTerm();
     }
 
-    /// Whether this voter follows voters among which that key is not.
-    boolean isStranger(String key) {
+    /// For a key that is not among this follower's voters, one that is: its own if possible. Otherwise null.
+    @Nullable
+    RaftPeerId substituteFor(String key) {
         RaftConfiguration voters = division.getRaftConf();
-        return !division.getInfo().isLeader()
-                && voters.getPeer(division.getId()) != null
-                && voters.getPeer(RaftPeerId.valueOf(key)) == null;
+        if (division.getInfo().isLeader() || voters.getPeer(RaftPeerId.valueOf(key)) != null) {
+            return null;
+        }
+        List<RaftPeerId> known =
+                voters.getCurrentPeers().stream().map(RaftPeer::getId).toList();
+        return known.contains(division.getId())
+                ? division.getId()
+                : known.stream().findFirst().orElse(null);
     }
 
     /// The last entry that Ratis has applied since the start.

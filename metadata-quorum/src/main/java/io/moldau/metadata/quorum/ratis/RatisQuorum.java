@@ -224,10 +224,11 @@ public final class RatisQuorum implements MetadataQuorum {
         this.reads = new QuorumReads(member, config, applied, addresses, time);
         this.snapshotScheduler = new SnapshotScheduler(member, config, applied, snapshots, time, metrics);
         this.commitMarking = new CommitMarking(member, commitMark, directory, faults);
-        this.handover = new LeaderHandover(member, config, time);
+        this.handover = new LeaderHandover(member, time);
         String name = "metadata-quorum-" + config.self().nodeId();
         this.watching = scheduler(name + "-watch");
-        this.leaderWatch = new LeaderWatch(new WatchedMember(member), transport, addresses, watching);
+        this.leaderWatch =
+                new LeaderWatch(new WatchedMember(member), transport, addresses, watching, config.rpcTimeoutMinMs());
         this.requests = new RatisRequests(
                 name,
                 () -> member.serving,
@@ -416,7 +417,7 @@ public final class RatisQuorum implements MetadataQuorum {
                 toTell,
                 metrics,
                 faults,
-                this::leaderless,
+                this::resetChannels,
                 this::leaderChanged,
                 () -> inMaintenance(this::divisionClosed),
                 this::votersNoted);
@@ -460,8 +461,8 @@ public final class RatisQuorum implements MetadataQuorum {
         member.division = own;
         machine.division(own);
         var log = new OwnLog(own, applied, commitMark.read());
-        var guarded = new GuardedServer(
-                started, log, new LogGuard(log, hazards, directory.path()), admission, names, sealing);
+        var guarded =
+                new GuardedServer(own, log, new LogGuard(log, hazards, directory.path()), admission, names, sealing);
         ((TransportRpc) started.getServerRpc()).guardedBy(guarded);
         started.start();
         names.made();
@@ -709,7 +710,7 @@ public final class RatisQuorum implements MetadataQuorum {
         if (member.closing || member.division == null) {
             return;
         }
-        if (config.fixed() || (!directory.isVoter() && !invited)) {
+        if (config.fixed()) {
             faults.handle(
                     "metadata quorum",
                     new IllegalStateException(
@@ -864,10 +865,8 @@ public final class RatisQuorum implements MetadataQuorum {
 
     /// Ratis' connections back off while a peer is away, and then even vote requests fail at once: without a reset a
     /// returned voter can wait minutes for a leader. It also has names resolved again.
-    private void leaderless() {
-        inMaintenance(this::resetChannels);
-    }
-
+    ///
+    /// Runs inside Ratis' lock, just before an election. On another thread it could abort that election's requests.
     private void resetChannels() {
         RaftServer current = member.server;
         RaftServer.Division own = member.division;

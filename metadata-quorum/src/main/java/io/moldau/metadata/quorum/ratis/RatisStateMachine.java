@@ -54,7 +54,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final QuorumListener listener;
     private final QuorumMetrics metrics;
     private final FaultHandler faults;
-    /// Called when no leader was seen for a while, on a thread of Ratis; must only enqueue.
+    /// Called when no leader was seen for a while, on a thread of Ratis; must not block.
     private final Runnable onLeaderless;
     /// The same for news about the leader.
     private final Runnable onLeaderChanged;

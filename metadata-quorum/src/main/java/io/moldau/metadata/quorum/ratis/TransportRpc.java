@@ -44,6 +44,7 @@ final class TransportRpc implements RaftServerRpc {
     private final PeerAddresses addresses;
     private final Set<TransportLogAppender> appenders = ConcurrentHashMap.newKeySet();
     private volatile @Nullable GuardedServer guarded;
+    private volatile CompletableFuture<StartLeaderElectionRequestProto> electionRequest = new CompletableFuture<>();
 
     TransportRpc(RpcType rpcType, RaftTransport transport, PeerAddresses addresses) {
         this.rpcType = rpcType;
@@ -72,15 +73,12 @@ final class TransportRpc implements RaftServerRpc {
                 TIMEOUT_MS));
     }
 
+    /// Leaves the sending to [LeaderHandover]. Ratis only logs the response; and after an immediate exception it would
+    /// never end the transfer, and so refuse writes for as long as it leads.
     @Override
-    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
-            throws IOException {
-        return await(send(
-                request.getServerRequest(),
-                RaftMessage.START_ELECTION,
-                () -> request,
-                StartLeaderElectionReplyProto.parser(),
-                TIMEOUT_MS));
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
+        electionRequest.complete(request);
+        return StartLeaderElectionReplyProto.getDefaultInstance();
     }
 
     @Override
@@ -106,7 +104,32 @@ final class TransportRpc implements RaftServerRpc {
         }
     }
 
-    // ---- For the appenders, which do not.
+    // ---- For a handover.
+
+    /// Completes when the next transfer of leadership has stopped writes, and a follower has the whole log.
+    CompletableFuture<StartLeaderElectionRequestProto> nextElectionRequest() {
+        var next = new CompletableFuture<StartLeaderElectionRequestProto>();
+        electionRequest = next;
+        return next;
+    }
+
+    /// @return whether the follower has started an election
+    boolean startElection(RaftPeerId follower, StartLeaderElectionRequestProto request, long timeoutMs)
+            throws IOException {
+        RaftRpcRequestProto header = request.getServerRequest().toBuilder()
+                .setReplyId(follower.toByteString())
+                .build();
+        return await(send(
+                        header,
+                        RaftMessage.START_ELECTION,
+                        () -> request.toBuilder().setServerRequest(header).build(),
+                        StartLeaderElectionReplyProto.parser(),
+                        timeoutMs))
+                .getServerReply()
+                .getSuccess();
+    }
+
+    // ---- For the appenders, which do not wait.
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         return send(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.MoldauVersion;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
+import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Fixed voters that become dynamic, and voters that miss changes of the quorum, on real Ratis.
@@ -109,6 +112,77 @@ class ChangingVotersTest {
         quorum.startDynamic(3);
         quorum.await("the removed voter to notice", quorum.member(3).quorum::isObserver);
         assertThat(quorum.member(3).quorum.isDismissed()).isFalse();
+    }
+
+    /// What else happens to a voter whose addition the others commit without it.
+    private enum Newcomer {
+        RUNS,
+        RESTARTS,
+        WAS_A_VOTER_BEFORE
+    }
+
+    @ParameterizedTest
+    @EnumSource(Newcomer.class)
+    void aVoterThatMissedItsOwnAdditionVotes(Newcomer newcomer) throws Exception {
+        converted();
+        quorum.startDynamic(4);
+        if (newcomer == Newcomer.WAS_A_VOTER_BEFORE) {
+            quorum.add(4);
+            quorum.remove(4);
+            quorum.await("the removed voter to notice", quorum.member(4).quorum::isObserver);
+        }
+        addWithoutItsKnowledge(4);
+        quorum.stop(List.of(quorum.awaitLeader().id));
+        if (newcomer == Newcomer.RESTARTS) {
+            quorum.stop(List.of(4));
+            quorum.startDynamic(4);
+        }
+        quorum.network.heal();
+
+        quorum.write("three-of-four");
+
+        quorum.awaitEverywhere("three-of-four");
+    }
+
+    @Test
+    void aVoterThatMissedItsOwnAdditionVotesForALaterOne() throws Exception {
+        converted();
+        quorum.startDynamic(4);
+        addWithoutItsKnowledge(4);
+        quorum.startDynamic(5);
+        quorum.add(5);
+        quorum.stop(List.of(3));
+        quorum.write("not-on-3");
+        quorum.stop(List.of(1, 2, 5));
+        quorum.network.heal();
+        quorum.startDynamic(3);
+        quorum.startDynamic(5);
+
+        quorum.awaitEverywhere("not-on-3");
+    }
+
+    /// It catches up, and receives nothing more from a leader that lists it as a voter.
+    private void addWithoutItsKnowledge(int id) throws InterruptedException {
+        quorum.network.fail(message -> message.to().equals(InMemoryRaftNetwork.host(id))
+                && (message.kind() == RaftMessage.APPEND || message.kind() == RaftMessage.HEARTBEAT)
+                && quorum.running().stream()
+                        .filter(member -> message.from().equals(InMemoryRaftNetwork.host(member.id)))
+                        .flatMap(member -> member.quorum.state().voters().stream())
+                        .anyMatch(voter -> voter.nodeId() == id));
+        quorum.add(id);
+    }
+
+    @Test
+    void aVoterThatWasSlowAtTheFoundingVotes() throws Exception {
+        quorum.network.fail(message -> message.from().equals(InMemoryRaftNetwork.host(3)));
+        quorum.start(IDS);
+        quorum.write("founded");
+        quorum.stop(List.of(1));
+        quorum.network.heal();
+
+        quorum.write("two-of-three");
+
+        quorum.awaitEverywhere("founded");
     }
 
     /// As after a crash between the leader's change and the note of it in `quorum.properties`.

@@ -37,7 +37,7 @@ class ClonedVoterTest {
                         .singleElement()
                         .satisfies(fault -> assertThat(fault.cause())
                                 .hasMessageContaining("Two processes run as controller " + leader.id));
-                assertThat(leader.reports(Hazard.DUPLICATE_BROKER)).isTrue();
+                quorum.await("the original to report it", () -> leader.reports(Hazard.DUPLICATE_BROKER));
                 quorum.write("after");
                 quorum.awaitEverywhere("after");
                 assertThat(quorum.faults.faults()).isEmpty();

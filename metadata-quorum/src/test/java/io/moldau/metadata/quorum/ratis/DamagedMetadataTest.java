@@ -21,6 +21,7 @@ import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.testing.Await;
 import io.moldau.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -59,11 +60,12 @@ class DamagedMetadataTest {
     private static final Time TIME = new SystemTime();
     private static final Uuid CLUSTER = new Uuid(11, 12);
     private static final VoteMark.Vote VOTE = new VoteMark.Vote(7, "2");
-    private static final Map<String, String> RAFT = Map.of(
-            "raft.server.log.segment.size.max", "16KB",
-            "raft.server.log.preallocated.size", "4KB",
-            "raft.server.log.purge.gap", "1",
-            "raft.server.log.purge.preservation.log.num", "60");
+    private static final Map<String, String> RAFT = Map.ofEntries(
+            OperatedQuorum.IGNORE_PAUSES,
+            Map.entry("raft.server.log.segment.size.max", "16KB"),
+            Map.entry("raft.server.log.preallocated.size", "4KB"),
+            Map.entry("raft.server.log.purge.gap", "1"),
+            Map.entry("raft.server.log.purge.preservation.log.num", "60"));
 
     private Path directory = Path.of("");
     private final Map<String, byte[]> files = new TreeMap<>();
@@ -124,7 +126,10 @@ class DamagedMetadataTest {
                 }
                 if (i == batches / 2) {
                     older.clear();
-                    older.putAll(read());
+                    Await.until("a read during which the running voter renames no file", () -> {
+                        older.putAll(read());
+                        return true;
+                    });
                 }
             }
             written = voter.quorum.applied().image();

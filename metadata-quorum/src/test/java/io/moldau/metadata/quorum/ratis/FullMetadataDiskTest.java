@@ -57,7 +57,15 @@ class FullMetadataDiskTest {
         directory = QuorumDirectory.open(root, 1, CLUSTER, new SplittableRandom(3));
         var self = new Voter(1, directory.directoryId(), "", 0);
         var config = new RatisQuorumConfig(
-                directory.raftDirectory(), CLUSTER, self, List.of(self), 500, 1000, 20 << 20, 3_600_000, Map.of());
+                directory.raftDirectory(),
+                CLUSTER,
+                self,
+                List.of(self),
+                500,
+                1000,
+                20 << 20,
+                3_600_000,
+                Map.ofEntries(OperatedQuorum.IGNORE_PAUSES));
         quorum = new RatisQuorum(config, directory, network.from(1), TIME, QuorumMetrics.NONE, faults);
         quorum.start(new QuorumListener() {
             @Override

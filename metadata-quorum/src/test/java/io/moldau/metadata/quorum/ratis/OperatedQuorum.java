@@ -1,6 +1,5 @@
 package io.moldau.metadata.quorum.ratis;
 
-import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.MoldauVersion;
@@ -46,15 +45,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.FileUtils;
@@ -73,6 +69,10 @@ final class OperatedQuorum implements AutoCloseable {
 
     /// Several elections, and several repeats of entries.
     static final Duration A_WHILE = Duration.ofMillis(1500);
+
+    /// For tests that count on one leader: by default it steps down when its JVM is not scheduled for a second.
+    static final Map.Entry<String, String> IGNORE_PAUSES =
+            Map.entry("raft.server.leaderelection.leader.step-down.wait-time", "1h");
 
     /// The machine of a clone.
     private static final int SPARE = 9;
@@ -146,7 +146,7 @@ final class OperatedQuorum implements AutoCloseable {
     private final Path root;
     private final Map<String, String> raftSettings = new HashMap<>(Map.of("raft.server.log.preallocated.size", "16KB"));
     private final SplittableRandom random = new SplittableRandom(1);
-    private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
+    final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<Integer, Uuid> directoryIds = new HashMap<>();
@@ -296,34 +296,16 @@ final class OperatedQuorum implements AutoCloseable {
     }
 
     void add(int id) throws InterruptedException {
-        change(leader -> leader.addVoter(asNewVoter(id), PATIENCE.toMillis()));
+        VoterChanges.apply(
+                Errors.DUPLICATE_VOTER, () -> awaitLeader().quorum.addVoter(asNewVoter(id), PATIENCE.toMillis()));
     }
 
     void remove(int id) throws InterruptedException {
         Voter voter =
                 voters().stream().filter(it -> it.nodeId() == id).findFirst().orElseThrow();
-        change(leader -> leader.removeVoter(id, voter.directoryId(), PATIENCE.toMillis()));
-    }
-
-    /// Until it is done or refused for good.
-    private void change(Function<RatisQuorum, CompletableFuture<Void>> change) throws InterruptedException {
-        var refusal = new AtomicReference<RuntimeException>();
-        Await.whileTrue(() -> {
-            try {
-                change.apply(awaitLeader().quorum).join();
-                return false;
-            } catch (CompletionException e) {
-                if (e.getCause() instanceof ApiException api
-                        && (api.error() == Errors.NOT_CONTROLLER || api.error() == Errors.REQUEST_TIMED_OUT)) {
-                    return true;
-                }
-                refusal.set(e);
-                return false;
-            }
-        });
-        if (refusal.get() != null) {
-            throw refusal.get();
-        }
+        VoterChanges.apply(
+                Errors.VOTER_NOT_FOUND,
+                () -> awaitLeader().quorum.removeVoter(id, voter.directoryId(), PATIENCE.toMillis()));
     }
 
     // ---- Addresses.
@@ -342,7 +324,16 @@ final class OperatedQuorum implements AutoCloseable {
         return new Voter(id, Uuid.ZERO, host, ports.getOrDefault(host, InMemoryRaftNetwork.port()));
     }
 
-    /// Minds ports, and repeats entries sooner than a real one.
+    /// Entries are repeated sooner than on a real network, and a slow controller never counts as absent.
+    private static long timeoutMs(RaftMessage kind, long requestedMs) {
+        return switch (kind) {
+            case APPEND -> APPEND_TIMEOUT_MS;
+            case STATUS -> PATIENCE.toMillis();
+            default -> requestedMs;
+        };
+    }
+
+    /// Minds ports.
     private RaftTransport transport(int id) {
         RaftTransport memory = network.from(id);
         return new RaftTransport() {
@@ -350,8 +341,7 @@ final class OperatedQuorum implements AutoCloseable {
             public CompletableFuture<ByteBuffer> send(
                     String host, int port, RaftMessage kind, ByteBuffer request, long timeoutMs) {
                 return Objects.equals(ports.get(host), port)
-                        ? memory.send(
-                                host, port, kind, request, kind == RaftMessage.APPEND ? APPEND_TIMEOUT_MS : timeoutMs)
+                        ? memory.send(host, port, kind, request, timeoutMs(kind, timeoutMs))
                         : CompletableFuture.failedFuture(new ConnectException("nobody listens at port " + port));
             }
 

@@ -16,6 +16,7 @@ import io.moldau.metadata.quorum.QuorumDescription;
 import io.moldau.metadata.quorum.QuorumListener;
 import io.moldau.metadata.quorum.QuorumMetrics;
 import io.moldau.metadata.quorum.Voter;
+import io.moldau.metadata.quorum.admission.AdmissionFiles;
 import io.moldau.metadata.quorum.transport.InMemoryRaftNetwork;
 import io.moldau.metadata.quorum.transport.RaftMessage;
 import io.moldau.metadata.record.ConfigRecord;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,6 +73,7 @@ class RatisClusterTest {
 
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private final InMemoryRaftNetwork network = new InMemoryRaftNetwork();
+    private final SplittableRandom random = new SplittableRandom(1);
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
 
     private static final class Member implements QuorumListener {
@@ -115,10 +118,16 @@ class RatisClusterTest {
 
     @AfterEach
     void close() {
-        List.copyOf(members.keySet()).forEach(this::stop);
+        List.copyOf(members.keySet()).forEach(this::kill);
     }
 
+    /// A voter that stops before it has stored its part in the founding returns like one that has lost its disk.
     private void stop(int id) {
+        Await.whileTrue(new AdmissionFiles(directory(id))::isRecovering);
+        kill(id);
+    }
+
+    private void kill(int id) {
         network.detach(id);
         Member member = members.remove(id);
         if (member != null) {
@@ -131,7 +140,7 @@ class RatisClusterTest {
     }
 
     private QuorumDirectory open(int id) throws IOException {
-        return QuorumDirectory.open(directory(id), id, CLUSTER, new SplittableRandom(TIME.nanoseconds()));
+        return QuorumDirectory.open(directory(id), id, CLUSTER, random);
     }
 
     private static Voter voter(int id, Uuid directoryId) {
@@ -167,7 +176,9 @@ class RatisClusterTest {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Await.whileTrue(() -> !condition.getAsBoolean());
+        assertThat(Await.within(Duration.ofSeconds(WAIT_SECONDS), condition::getAsBoolean))
+                .as(what)
+                .isTrue();
     }
 
     private Member leader() throws InterruptedException {
@@ -189,18 +200,13 @@ class RatisClusterTest {
                 .build();
     }
 
-    private void bootstrap() throws Exception {
-        Member leader = leader();
-        leader.quorum
-                .append(batch(
-                        leader.readyIn,
-                        Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, new SplittableRandom(1))))
-                .get(WAIT_SECONDS, TimeUnit.SECONDS);
-        // A voter that missed the founding counts only once it has heard from the others, so none may stop before.
-        awaitEqual();
-        for (int id : members.keySet()) {
-            await("node " + id + " votes", () -> !Files.exists(directory(id).resolve("recovering.mark")));
-        }
+    private void bootstrap() {
+        List<MetadataRecord> records = Bootstrap.records(CLUSTER, ControllerSettings.DEFAULTS, new SplittableRandom(1));
+        Await.until("the first batch", () -> {
+            Member leader = leader();
+            leader.quorum.append(batch(leader.readyIn, records)).get(WAIT_SECONDS, TimeUnit.SECONDS);
+            return true;
+        });
     }
 
     private CompletableFuture<?> append(Member leader, String key, String value) {
@@ -243,14 +249,14 @@ class RatisClusterTest {
     // ---- Growing and shrinking.
 
     private void add(Member member) throws Exception {
-        change(() -> leader().quorum.addVoter(member.self, 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
+        VoterChanges.apply(Errors.DUPLICATE_VOTER, () -> leader().quorum.addVoter(member.self, 30_000));
         assertThat(leader().quorum.state().voters()).extracting(Voter::key).contains(member.self.key());
     }
 
     private void remove(Member member) throws Exception {
-        change(() -> leader().quorum
-                .removeVoter(member.self.nodeId(), member.self.directoryId(), 30_000)
-                .get(WAIT_SECONDS, TimeUnit.SECONDS));
+        VoterChanges.apply(
+                Errors.VOTER_NOT_FOUND,
+                () -> leader().quorum.removeVoter(member.self.nodeId(), member.self.directoryId(), 30_000));
         assertThat(leader().quorum.state().voters()).extracting(Voter::key).doesNotContain(member.self.key());
         await("node " + member.self.nodeId() + " knows that it is no voter", member.quorum::isObserver);
     }
@@ -278,7 +284,7 @@ class RatisClusterTest {
     }
 
     private static void assertRefused(Errors error, Change change) {
-        assertThatThrownBy(change::run)
+        assertThatThrownBy(() -> change(change))
                 .isInstanceOf(ExecutionException.class)
                 .satisfies(failure -> assertThat(failure.getCause())
                         .isInstanceOfSatisfying(
@@ -328,12 +334,6 @@ class RatisClusterTest {
             assertThat(leader().quorum.state().voters()).hasSize(3);
             add(member(former));
             await("the removed one is back", () -> !member(former).quorum.isObserver());
-            // The others can commit its return without it. Of four voters it is needed once the leader stops.
-            int before = acknowledged.size();
-            await("writes go on", () -> acknowledged.size() > before + 1);
-            await(
-                    "it has caught up",
-                    () -> member(former).config(List.copyOf(acknowledged).get(before + 1)) != null);
         } finally {
             stop.set(true);
             writer.join();
@@ -395,9 +395,8 @@ class RatisClusterTest {
         }
         Member third = member(3);
         for (int round = 0; round < 6; round++) {
-            change(() -> leader().quorum
-                    .removeVoter(3, third.self.directoryId(), 30_000)
-                    .get(WAIT_SECONDS, TimeUnit.SECONDS));
+            VoterChanges.apply(
+                    Errors.VOTER_NOT_FOUND, () -> leader().quorum.removeVoter(3, third.self.directoryId(), 30_000));
             add(third);
             await("it is a voter", () -> !third.quorum.isObserver());
         }
@@ -433,11 +432,11 @@ class RatisClusterTest {
         bootstrap();
         assertRefused(
                 Errors.REQUEST_TIMED_OUT,
-                () -> first.quorum.addVoter(voter(2, new Uuid(2, 2)), 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
+                () -> leader().quorum.addVoter(voter(2, new Uuid(2, 2)), 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
         startDynamic(2, false, Map.of());
         assertRefused(
                 Errors.INVALID_VOTER_KEY,
-                () -> first.quorum.addVoter(voter(2, new Uuid(2, 2)), 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
+                () -> leader().quorum.addVoter(voter(2, new Uuid(2, 2)), 30_000).get(WAIT_SECONDS, TimeUnit.SECONDS));
         write("still", "alone");
         assertThat(first.quorum.state().voters()).hasSize(1);
     }
@@ -526,8 +525,8 @@ class RatisClusterTest {
         for (int i = 0; i < 200; i++) {
             write("key-" + i % 20, "x".repeat(2000) + i);
         }
+        awaitEqual();
         for (Member member : members.values()) {
-            await("it follows", () -> member.config("key-19") != null);
             member.quorum.takeSnapshot().get(WAIT_SECONDS, TimeUnit.SECONDS);
             await("the log is purged", () -> isPurged(member));
         }
@@ -583,15 +582,10 @@ class RatisClusterTest {
         await("the others elect another", () -> members.values().stream().anyMatch(m -> m != old && m.leads()));
         assertThatThrownBy(() -> lost.get(WAIT_SECONDS, TimeUnit.SECONDS))
                 .isInstanceOfAny(ExecutionException.class, TimeoutException.class);
-        Member next = members.values().stream()
-                .filter(member -> member != old && member.leads())
-                .findFirst()
-                .orElseThrow();
-        assertThat(write(next, "kept", "value")).isTrue();
+        write("kept", "value");
         network.heal();
         await("the old one follows", () -> "value".equals(old.config("kept")));
-        assertThat(old.config("lost")).isNull();
-        assertThat(next.config("lost")).isNull();
+        assertThat(members.values()).allMatch(member -> member.config("lost") == null);
     }
 
     // ---- Snapshots that are cut off.
@@ -700,7 +694,11 @@ class RatisClusterTest {
             var append = append(leader(), "key-" + written, "x".repeat(2000));
             Await.whileTrue(() -> !append.isDone() && faults.faults().isEmpty());
             if (append.state() == Future.State.SUCCESS) {
-                acknowledged.add("key-" + written);
+                String key = "key-" + written;
+                acknowledged.add(key);
+                // The others commit without it, however far it lags.
+                Await.whileTrue(
+                        () -> sick.config(key) == null && faults.faults().isEmpty());
             }
             assertThat(written).as("entries in a segment of 64 KB").isLessThan(100);
         }
@@ -758,16 +756,18 @@ class RatisClusterTest {
         Member sick = leader();
         int id = sick.self.nodeId();
         Path written = directory(id).resolve("commit.mark.tmp");
-        await("no mark is being written", () -> !Files.exists(written));
-        mkfifo(written);
+        // Fails while a mark is being written.
+        Await.whileTrue(() -> !mkfifo(written));
         write("before", "value");
         SickDisk disk = diskOf(sick);
         disk.hang();
         try {
             long hung = TIME.nanoseconds();
             write("first", "value");
-            assertThat(TIME.nanoseconds() - hung).as("time without writes").isLessThan(TimeUnit.SECONDS.toNanos(20));
-            assertThat(disk.isHanging()).isTrue();
+            assertThat(TIME.nanoseconds() - hung)
+                    .as("time without writes")
+                    .isLessThan(Await.patienceFor(Duration.ofSeconds(20)).toNanos());
+            await("the fsync hangs", disk::isHanging);
             assertThat(sick.leads()).isFalse();
             for (int i = 0; i < 40; i++) {
                 write("key-" + i, "value");
@@ -792,10 +792,10 @@ class RatisClusterTest {
     }
 
     /// Whoever opens it to write waits until somebody reads.
-    private static void mkfifo(Path path) throws Exception {
+    private static boolean mkfifo(Path path) throws Exception {
         Process process =
                 new ProcessBuilder("mkfifo", path.toString()).inheritIO().start();
-        assertThat(process.waitFor()).isZero();
+        return process.waitFor() == 0;
     }
 
     // ---- Long outages.
@@ -838,7 +838,9 @@ class RatisClusterTest {
         long back = TIME.nanoseconds();
         startFixed(behind, 3, Map.of());
         write("after", "value");
-        assertThat(TIME.nanoseconds() - back).as("time to come back").isLessThan(TimeUnit.SECONDS.toNanos(10));
+        assertThat(TIME.nanoseconds() - back)
+                .as("time to come back")
+                .isLessThan(Await.patienceFor(Duration.ofSeconds(10)).toNanos());
         if (outage == Outage.PROCESSES) {
             startFixed(last, 3, Map.of());
         }

@@ -11,6 +11,7 @@ import io.moldau.metadata.controller.ControllerSettings;
 import io.moldau.metadata.controller.op.Bootstrap;
 import io.moldau.metadata.image.ConfigResource;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.message.ControllerStatus;
 import io.moldau.metadata.quorum.Applied;
 import io.moldau.metadata.quorum.LeadershipLostException;
 import io.moldau.metadata.quorum.QuorumListener;
@@ -25,28 +26,35 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,15 +70,14 @@ class RatisQuorumTest {
     private static final Time TIME = new SystemTime();
     private static final Uuid CLUSTER = new Uuid(11, 12);
     private static final long WAIT_SECONDS = 30;
-    private static final Map<String, String> PATIENT =
-            Map.of("raft.server.rpc.timeout.min", "60s", "raft.server.rpc.timeout.max", "90s");
 
-    /// Neither elects anybody by itself in the beginning.
-    private static final Map<String, String> WAITING = Map.of(
-            "raft.server.rpc.timeout.min", "60s",
-            "raft.server.rpc.timeout.max", "90s",
-            "raft.server.rpc.first-election.timeout.min", "60s",
-            "raft.server.rpc.first-election.timeout.max", "90s");
+    /// No election starts by a timeout, so only the mechanism under test can change the leader.
+    private static final int ELECTION_TIMEOUT_MS = 600_000;
+
+    private static final Map<String, String> PATIENT = Map.of(
+            "raft.server.rpc.first-election.timeout.min", "600s",
+            "raft.server.rpc.first-election.timeout.max", "900s",
+            "raft.server.notification.no-leader.timeout", "1ms");
 
     @TempDir
     Path root;
@@ -137,8 +144,18 @@ class RatisQuorumTest {
 
     private Member start(QuorumDirectory directory, Voter self, List<Voter> voters, Map<String, String> raft)
             throws IOException {
+        var settings = new HashMap<>(raft);
+        settings.put(OperatedQuorum.IGNORE_PAUSES.getKey(), OperatedQuorum.IGNORE_PAUSES.getValue());
         var config = new RatisQuorumConfig(
-                directory.raftDirectory(), CLUSTER, self, voters, 500, 1000, 20 << 20, 3_600_000, raft);
+                directory.raftDirectory(),
+                CLUSTER,
+                self,
+                voters,
+                ELECTION_TIMEOUT_MS,
+                2 * ELECTION_TIMEOUT_MS,
+                20 << 20,
+                3_600_000,
+                settings);
         var fenced = new AtomicInteger();
         var metrics = new QuorumMetrics() {
             @Override
@@ -578,25 +595,14 @@ class RatisQuorumTest {
 
     @Test
     void threeVotersAgreeAndGoOnWithoutTheirLeader() throws Exception {
-        var directories = new ArrayList<QuorumDirectory>();
-        var voters = new ArrayList<Voter>();
-        for (int id = 1; id <= 3; id++) {
-            var directory = QuorumDirectory.open(root.resolve("n" + id), id, CLUSTER, new SplittableRandom(id));
-            directories.add(directory);
-            voters.add(
-                    new Voter(id, directory.directoryId(), InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
-        }
-        var members = new ArrayList<Member>();
-        for (int i = 0; i < 3; i++) {
-            members.add(startVoter(directories.get(i), voters, i));
-        }
+        List<Member> members = startPatientVoters(3);
         Member leader = awaitLeader(members);
         int epoch = leader.awaitReady();
         leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
         for (int i = 0; i < 20; i++) {
             leader.append(epoch, config("key-" + i, "value"));
         }
-        int lost = members.indexOf(leader);
+        awaitWatched(members);
         stop(leader);
         members.remove(leader);
 
@@ -607,7 +613,7 @@ class RatisQuorumTest {
         assertThatThrownBy(() -> second.append(epoch, config("stale", "x"))).isInstanceOf(ExecutionException.class);
         second.append(next, config("after", "value"));
 
-        Member back = startVoter(directories.get(lost), voters, lost);
+        Member back = startVoter(leader.nodeId, 3);
         members.add(back);
         for (Member member : members) {
             awaitIndex(member, second.quorum.applied().position().index());
@@ -617,24 +623,63 @@ class RatisQuorumTest {
         assertThat(faults.faults()).isEmpty();
     }
 
-    /// Voters that by Raft's own means would not elect anybody for a long time after the first leader.
+    private QuorumDirectory directoryOf(int id) throws IOException {
+        return QuorumDirectory.open(root.resolve("n" + id), id, CLUSTER, new SplittableRandom(id));
+    }
+
+    private Member startVoter(int id, int count) throws IOException {
+        List<Voter> voters = IntStream.rangeClosed(1, count)
+                .mapToObj(voter ->
+                        new Voter(voter, Uuid.ZERO, InMemoryRaftNetwork.host(voter), InMemoryRaftNetwork.port()))
+                .toList();
+        return start(directoryOf(id), voters.get(id - 1), voters, PATIENT);
+    }
+
+    /// The first one leads.
     private List<Member> startPatientVoters(int count) throws IOException {
-        var directories = new ArrayList<QuorumDirectory>();
-        var voters = new ArrayList<Voter>();
-        for (int id = 1; id <= count; id++) {
-            var directory = QuorumDirectory.open(root.resolve("n" + id), id, CLUSTER, new SplittableRandom(id));
-            directories.add(directory);
-            voters.add(
-                    new Voter(id, directory.directoryId(), InMemoryRaftNetwork.host(id), InMemoryRaftNetwork.port()));
-        }
         var members = new ArrayList<Member>();
-        for (int i = 1; i < count; i++) {
-            members.add(start(directories.get(i), voters.get(i), voters, WAITING));
+        for (int id = 1; id <= count; id++) {
+            members.add(startVoter(id, count));
         }
-        // The last one to start is the only one that stands: had two parted the votes, the next try
-        // would be as long in coming as every other.
-        members.addFirst(start(directories.getFirst(), voters.getFirst(), voters, PATIENT));
+        Member first = members.getFirst();
+        Await.until(
+                "the first leader",
+                Duration.ofSeconds(WAIT_SECONDS),
+                () -> {
+                    expireElectionTimeout(first);
+                    return first.quorum.state().leading();
+                },
+                first.quorum.state()::toString);
         return members;
+    }
+
+    /// Does what a follower's timer does, for which Ratis has no public method.
+    private static void expireElectionTimeout(Member member) throws Exception {
+        var server = member.quorum.server();
+        var division = server.getDivision(server.getGroupIds().iterator().next());
+        if (division.getInfo().isFollower()) {
+            var stand = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
+            stand.setAccessible(true);
+            stand.invoke(division, false);
+        }
+    }
+
+    @Test
+    void connectionsAreResetBeforeAnElectionAndNotDuringIt() throws Exception {
+        var resets = new AtomicInteger();
+        var overlapped = new AtomicBoolean();
+        network.beforeReset(() -> {
+            int before = network.sent(RaftMessage.VOTE);
+            if (Await.within(Duration.ofMillis(300), () -> network.sent(RaftMessage.VOTE) > before)) {
+                overlapped.set(true);
+            }
+            resets.incrementAndGet();
+        });
+
+        startPatientVoters(2);
+
+        Await.until("a reset", () -> resets.get() > 0);
+        assertThat(overlapped).isFalse();
     }
 
     @ParameterizedTest
@@ -644,7 +689,7 @@ class RatisQuorumTest {
         Member leader = awaitLeader(members);
         int epoch = leader.awaitReady();
         leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
-        awaitWatched(voters - 1);
+        awaitWatched(members);
         long killed = TIME.nanoseconds();
         network.detach(leader.nodeId);
         members.remove(leader);
@@ -687,13 +732,72 @@ class RatisQuorumTest {
         }
     }
 
+    /// As a voter does that is recovering or has only just started.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leadershipIsHandedOverAlthoughFollowersRefuse(boolean oneForGood) throws Exception {
+        List<Member> members = startPatientVoters(3);
+        Member leader = members.getFirst();
+        leader.quorum.append(bootstrap(leader.awaitReady())).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        awaitWatched(members);
+        var asked = new CopyOnWriteArrayList<String>();
+        network.fail(message -> message.kind() == RaftMessage.START_ELECTION
+                && asked.add(message.to())
+                && (oneForGood ? message.to().equals(asked.getFirst()) : asked.size() <= 4));
+
+        leader.quorum.resign(TimeUnit.SECONDS.toMillis(WAIT_SECONDS));
+
+        assertThat(leader.quorum.state().leading()).isFalse();
+        Member next = awaitLeader(members.subList(1, 3));
+        next.append(next.awaitReady(), config("after", "value"));
+    }
+
+    @Test
+    void aLeaderWithoutASuccessorAcceptsWritesAgain() throws Exception {
+        Member leader = startPatientVoters(3).getFirst();
+        int epoch = leader.awaitReady();
+        leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        network.fail(message -> message.kind() == RaftMessage.START_ELECTION);
+
+        // Ratis mishandles a failure that overtakes its own thread, which takes some attempts.
+        for (int i = 0; i < 50; i++) {
+            leader.quorum.resign(10);
+        }
+
+        Await.until(
+                "a write", () -> leader.append(epoch, config("after", "value")).index() > 0);
+    }
+
+    /// With five voters the others could agree to a second candidate, and the two would split the votes.
+    @Test
+    void aCandidateStopsOthersThatFindTheLeaderGone() throws Exception {
+        List<Member> members = startPatientVoters(3);
+        int epoch = members.getFirst().awaitReady();
+        members.getFirst().quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        awaitWatched(members);
+        network.lose(message -> message.kind() == RaftMessage.VOTE);
+        network.detach(1);
+        Predicate<Member> stands = member -> member.quorum.state().epoch() > epoch;
+        Await.until("a candidate", () -> members.stream().anyMatch(stands));
+
+        var response = members.stream()
+                .filter(stands)
+                .findFirst()
+                .orElseThrow()
+                .quorum
+                .requests()
+                .handle(RaftMessage.LEADER_GONE, new PeerNote(epoch, "1", "4", epoch, 0).encode());
+
+        assertThat(response.get(WAIT_SECONDS, TimeUnit.SECONDS).get()).isEqualTo(LeaderWatch.I_AM_BETTER);
+    }
+
     @Test
     void aLeaderWhoseConnectionsBreakButWhoseProcessLivesStaysLeader() throws Exception {
         List<Member> members = startPatientVoters(3);
         Member leader = awaitLeader(members);
         int epoch = leader.awaitReady();
         leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
-        awaitWatched(2);
+        awaitWatched(members);
         int watches = network.sent(RaftMessage.WATCH);
         network.breakConnections(leader.nodeId);
         // They look at it, find it, and watch again.
@@ -708,7 +812,7 @@ class RatisQuorumTest {
         Member leader = awaitLeader(members);
         int epoch = leader.awaitReady();
         leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
-        awaitWatched(2);
+        awaitWatched(members);
         Member mistaken = members.stream().filter(m -> m != leader).findFirst().orElseThrow();
         network.refuse(mistaken.nodeId, leader.nodeId);
         Await.whileTrue(() -> network.sent(RaftMessage.LEADER_GONE) < 3);
@@ -716,14 +820,22 @@ class RatisQuorumTest {
         assertThat(leader.quorum.state().epoch()).isEqualTo(epoch);
     }
 
-    /// Each follower greets once, then holds a request open.
-    private void awaitWatched(int followers) {
+    /// Until each follower has the log and holds a request open at the leader, which is the first.
+    private void awaitWatched(List<Member> members) throws InterruptedException {
+        int followers = members.size() - 1;
+        // Each greets once before that.
         Await.whileTrue(
                 () -> network.open(RaftMessage.WATCH) < followers || network.sent(RaftMessage.WATCH) < 2 * followers);
+        for (Member member : members) {
+            awaitIndex(member, members.getFirst().quorum.applied().position().index());
+            Await.until("the right to vote", () -> member.quorum.hasJoined() && !isSearchingForClones(member));
+        }
     }
 
-    private Member startVoter(QuorumDirectory directory, List<Voter> voters, int i) throws IOException {
-        return start(directory, voters.get(i), voters, Map.of());
+    private static boolean isSearchingForClones(Member member) throws Exception {
+        var response = member.quorum.requests().handle(RaftMessage.STATUS, ByteBuffer.allocate(0));
+        return ControllerStatus.parseFrom(response.get(WAIT_SECONDS, TimeUnit.SECONDS))
+                .getSearching();
     }
 
     private static Member awaitLeader(List<Member> members) throws InterruptedException {
@@ -757,7 +869,22 @@ class RatisQuorumTest {
 
     // ---- Files.
 
-    private static void copy(Path from, Path to) throws IOException {
+    private static void copy(Path from, Path to) {
+        Await.until("a copy during which the running voter removes no file", () -> {
+            FileUtils.deleteFully(to);
+            byte[] before = commitMarkOf(from);
+            copyOnce(from, to);
+            // No crash leaves a mark that is newer than the log.
+            return Arrays.equals(before, commitMarkOf(to));
+        });
+    }
+
+    private static byte[] commitMarkOf(Path directory) throws IOException {
+        Path mark = directory.resolve("commit.mark");
+        return Files.exists(mark) ? Files.readAllBytes(mark) : new byte[0];
+    }
+
+    private static void copyOnce(Path from, Path to) throws IOException {
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)

@@ -29,6 +29,8 @@ public final class InMemoryRaftNetwork {
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
     private final Map<RaftMessage, AtomicInteger> sent = new ConcurrentHashMap<>();
     private final Set<Predicate<Message>> cuts = ConcurrentHashMap.newKeySet();
+    private final Set<Predicate<Message>> failures = ConcurrentHashMap.newKeySet();
+    private volatile Runnable beforeReset = () -> {};
 
     public static String host(int nodeId) {
         return "node-" + nodeId;
@@ -69,6 +71,16 @@ public final class InMemoryRaftNetwork {
         cuts.add(which);
     }
 
+    /// Requests that this applies to fail at once.
+    public void fail(Predicate<Message> which) {
+        failures.add(which);
+    }
+
+    /// Runs on the thread that resets a connection.
+    public void beforeReset(Runnable action) {
+        beforeReset = action;
+    }
+
     /// Nothing passes between this node and others, in both directions.
     public void isolate(int nodeId) {
         String host = host(nodeId);
@@ -99,6 +111,7 @@ public final class InMemoryRaftNetwork {
     public void heal() {
         refused.clear();
         cuts.clear();
+        failures.clear();
     }
 
     /// How many messages of this kind were sent.
@@ -134,6 +147,7 @@ public final class InMemoryRaftNetwork {
 
             @Override
             public void reset(String host, int port) {
+                beforeReset.run();
                 failOpen(
                         message -> message.from().equals(from) && message.to().equals(host),
                         new IOException("the connection was given up"));
@@ -157,7 +171,9 @@ public final class InMemoryRaftNetwork {
             return answer;
         }
         RaftRequests to = nodes.get(message.to());
-        boolean refuses = to == null || refused.contains(message.from() + ">" + message.to());
+        boolean refuses = to == null
+                || refused.contains(message.from() + ">" + message.to())
+                || failures.stream().anyMatch(which -> which.test(message));
         if (refuses && !isLost(message)) {
             answer.completeExceptionally(new ConnectException("connection refused by " + message.to()));
             return answer;
@@ -165,7 +181,10 @@ public final class InMemoryRaftNetwork {
         var one = new Open(message, answer);
         open.add(one);
         answer.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).whenComplete((bytes, failure) -> open.remove(one));
-        if (to != null && !isLost(message)) {
+        if (dead.contains(message.to()) && !isLost(message)) {
+            // It was detached after the check above, and before this request could be seen as open.
+            answer.completeExceptionally(new IOException("connection reset by " + message.to()));
+        } else if (to != null && !isLost(message)) {
             to.handle(message.kind(), request).whenComplete((bytes, failure) -> {
                 if (isLost(new Message(message.to(), message.from(), message.kind()))) {
                     return;
