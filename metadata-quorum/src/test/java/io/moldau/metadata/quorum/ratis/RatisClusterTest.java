@@ -24,6 +24,7 @@ import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,6 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -645,12 +647,13 @@ class RatisClusterTest {
         }
     }
 
+    /// Looks at the folder of finished snapshots only: elsewhere files vanish while they are listed.
     private boolean hasSnapshot(int id) {
-        try (var files = Files.walk(directory(id))) {
-            return files.anyMatch(file -> file.toString().contains("/sm/snapshot."));
-        } catch (IOException | UncheckedIOException e) {
-            return false; // it is being renamed
-        }
+        File[] groups = directory(id).resolve("raft").toFile().listFiles();
+        return Stream.of(Objects.requireNonNull(groups))
+                .flatMap(group -> Stream.ofNullable(new File(group, "sm").list()))
+                .flatMap(Stream::of)
+                .anyMatch(name -> name.startsWith("snapshot."));
     }
 
     // ---- Disks that fail.
