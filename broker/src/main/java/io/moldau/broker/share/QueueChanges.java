@@ -19,7 +19,6 @@ final class QueueChanges {
         private final List<DeadRecords> letters = new ArrayList<>();
         private long dead;
         private long expired;
-        private long finishing;
 
         /// In the order of offsets.
         void add(QueuedRecord record, RecordState next) {
@@ -55,9 +54,10 @@ final class QueueChanges {
     }
 
     private final Map<Long, Change> pending = new HashMap<>();
+    private final List<Span> unsaved = new ArrayList<>();
     private long lastId;
 
-    // These include the changes that may be stored already.
+    // These include the changes that may be stored already, even if their write was reported as failed.
     private long dead;
     private long expired;
     private long finishing;
@@ -82,21 +82,28 @@ final class QueueChanges {
     void mayBeStored(long id) {
         Change change = Objects.requireNonNull(pending.get(id));
         for (QueuedRecord record : change.records) {
-            record.finishing = record.next != null && record.next.isFinal();
-            change.finishing += record.finishing ? 1 : 0;
+            if (!record.finishing && record.next != null && record.next.isFinal()) {
+                record.finishing = true;
+                finishing++;
+            }
         }
         dead += change.dead;
         expired += change.expired;
-        finishing += change.finishing;
+        unsaved.addAll(change.spans);
+    }
+
+    /// The offsets that were counted since the last call. A write that has the counts must have these too.
+    List<Span> takeUnsaved() {
+        List<Span> taken = List.copyOf(unsaved);
+        unsaved.clear();
+        return taken;
     }
 
     /// @return its records
     List<QueuedRecord> end(long id, boolean written) {
         Change change = Objects.requireNonNull(pending.remove(id));
-        finishing -= change.finishing;
-        if (!written) {
-            dead -= change.dead;
-            expired -= change.expired;
+        for (QueuedRecord record : change.records) {
+            finishing -= written && record.finishing ? 1 : 0;
         }
         return change.records;
     }

@@ -8,6 +8,7 @@ import io.moldau.broker.share.QueuedRecord.Stage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +46,14 @@ final class QueueEndings {
         ending.add(record);
     }
 
-    /// Its end could not be stored.
+    /// The write of its end has failed, and is repeated without another dead letter or count.
     void retry(QueuedRecord record, long nowNanos) {
         ending.add(record);
         nextEndNanos = nowNanos + RETRY_NANOS;
     }
 
     void forgetBelow(long logStart) {
-        ending.removeIf(it -> it.offset() < logStart);
+        ending.removeIf(it -> it.offset() < logStart && !it.finishing);
     }
 
     /// @return the change that ends records; null if there is none
@@ -67,7 +68,9 @@ final class QueueEndings {
         ending.sort(Comparator.comparingLong(QueuedRecord::offset));
         var change = new Change();
         for (QueuedRecord record : ending) {
-            if (record.deliveries >= terms.deliveryLimit() && record.facts.expiresMs() > now.ms()) {
+            if (record.finishing) {
+                change.add(record, Objects.requireNonNull(record.next));
+            } else if (record.deliveries >= terms.deliveryLimit() && record.facts.expiresMs() > now.ms()) {
                 exhaust(record, change, terms.letters());
             } else {
                 change.giveUp(record, Cause.EXPIRED, terms.letters() && lettersForExpired);

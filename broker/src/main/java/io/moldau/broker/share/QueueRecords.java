@@ -9,7 +9,6 @@ import io.moldau.broker.share.InFlightRecords.UnlockTerms;
 import io.moldau.broker.share.InFlightRecords.Unlocked;
 import io.moldau.broker.share.InFlightRecords.Verdict;
 import io.moldau.broker.share.QueueChanges.Change;
-import io.moldau.broker.share.QueuedRecord.Stage;
 import io.moldau.broker.share.RecordRun.Lock;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
@@ -287,14 +286,17 @@ final class QueueRecords implements RecordLedger {
     public void complete(Verdict.Accepted accepted, boolean written, long nowNanos) {
         for (QueuedRecord record : changes.end(accepted.change(), written)) {
             boolean finishes = record.finishing;
+            if (finishes && !written) {
+                // The coordinator may have stored the end, and never reopens a finished record.
+                endings.retry(record, nowNanos);
+                continue;
+            }
             record.next = null;
             record.finishing = false;
-            if (record.offset() < logStart || (written && finishes)) {
+            if (record.offset() < logStart || finishes) {
                 finish(record, nowNanos);
             } else if (written) {
                 offer(record, nowNanos);
-            } else if (record.stage == Stage.ENDING) {
-                endings.retry(record, nowNanos);
             }
         }
         hasProgress |= intake.dropUnusedDelays();

@@ -3,6 +3,7 @@ package io.moldau.broker.share;
 import io.moldau.broker.share.InFlightRecords.Snapshot;
 import io.moldau.broker.share.InFlightRecords.Span;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -53,7 +54,9 @@ final class QueueSnapshots {
         long position = intake.position();
         var runs = new ArrayList<RecordRun>();
         long scannedFrom = Math.max(unsavedFrom, start);
-        for (Span span : spans) {
+        var changed = new LinkedHashSet<>(spans);
+        changed.addAll(changes.takeUnsaved());
+        for (Span span : changed) {
             long first = Math.max(span.first(), start);
             long last = Math.min(span.last(), scannedFrom - 1);
             if (first <= last && !window.between(first, last).stream().allMatch(it -> it.delayed)) {

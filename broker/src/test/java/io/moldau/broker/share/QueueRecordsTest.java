@@ -25,6 +25,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A work queue on a log of facts, with the coordinator's state beside it.
 class QueueRecordsTest {
@@ -64,7 +66,12 @@ class QueueRecordsTest {
     }
 
     private void store(QueueRecords queue, Verdict.Accepted change) {
-        stored = queue.snapshot(change.spans());
+        store(queue.snapshot(change.spans()));
+        queue.complete(change, true, now().nanos());
+    }
+
+    private void store(Snapshot snapshot) {
+        stored = snapshot;
         for (RecordRun run : stored.runs()) {
             for (long offset = run.first(); offset <= run.last(); offset++) {
                 storedRuns.merge(
@@ -73,7 +80,6 @@ class QueueRecordsTest {
                         (old, young) -> old.state().isFinal() ? old : young);
             }
         }
-        queue.complete(change, true, now().nanos());
     }
 
     private RecordFacts.Scan scan(long from, long end, boolean onlyDelayed) {
@@ -392,6 +398,75 @@ class QueueRecordsTest {
         assertThat(late.spans()).isEmpty();
         assertThat(late.dead()).isEmpty();
         assertThat(QueueState.decode(stored.queue()).dead()).isEqualTo(1);
+    }
+
+    private Verdict.Accepted rejectWithALetter(QueueRecords queue, long offset) {
+        var change = (Verdict.Accepted) queue.acknowledge(
+                "m",
+                List.of(new Acknowledgement(offset, offset, List.of(Acknowledgement.REJECT))),
+                new AcknowledgeTerms(true, 5, 1L << 50, true),
+                now().nanos());
+        queue.lettersWritten(change);
+        return change;
+    }
+
+    @Test
+    void endsThatAFailedWriteHasStoredStayCountedForTheNextLeader() throws IOException {
+        append(0, -1, RecordFacts.NEVER);
+        append(0, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L, 1L);
+        append(0, -1, 0);
+        queue.scanned(scan(2, 3, false), now());
+        for (var change : List.of(rejectWithALetter(queue, 1), Objects.requireNonNull(queue.tick(UNLOCK, now())))) {
+            store(queue.snapshot(change.spans()));
+            queue.complete(change, false, now().nanos());
+        }
+        store(queue.wholeSnapshot());
+
+        assertThat(drain(load(DELAYS))).containsExactly(0L);
+        assertThat(QueueState.decode(stored.queue()).dead()).isOne();
+        assertThat(QueueState.decode(stored.queue()).expired()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void anEndWhoseWriteFailsIsRepeatedAndBlocksItsKeyUntilItIsStored(long logStart) throws IOException {
+        append(1, -1, RecordFacts.NEVER);
+        append(1, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(ORDERED_DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L);
+        Verdict.Accepted change = rejectWithALetter(queue, 0);
+        for (int failures = 0; failures < 3; failures++) {
+            queue.complete(change, false, now().nanos());
+            queue.advanceTo(logStart, now().nanos());
+            assertThat(queue.release("m", UNLOCK, now().nanos()).spans()).isEmpty();
+            assertThat(fetch(queue)).isEmpty();
+            nowMs += 1_000;
+            change = Objects.requireNonNull(queue.tick(UNLOCK, now()));
+            assertThat(change.dead()).as("more dead letters").isEmpty();
+        }
+        store(queue, change);
+
+        assertThat(stored.doneAboveStart()).isZero();
+        assertThat(drain(queue)).containsExactly(1L);
+        assertThat(QueueState.decode(stored.queue()).dead()).isOne();
+    }
+
+    @Test
+    void aWriteThatCountsAnEndAlsoStoresIt() throws IOException {
+        append(0, -1, RecordFacts.NEVER);
+        append(0, -1, RecordFacts.NEVER);
+        QueueRecords queue = load(DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L, 1L);
+        store(queue.wholeSnapshot());
+
+        // Another thread writes before the rejection is queued for its own write.
+        rejectWithALetter(queue, 1);
+        store(queue.snapshot(List.of()));
+
+        assertThat(QueueState.decode(stored.queue()).dead()).isOne();
+        assertThat(drain(load(DELAYS))).containsExactly(0L);
     }
 
     @Test
