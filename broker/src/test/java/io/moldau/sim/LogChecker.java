@@ -1,14 +1,11 @@
 package io.moldau.sim;
 
-import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.log.LogSlice;
 import io.moldau.log.LogView;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.epoch.LeaderEpochHistory;
-import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -138,7 +135,7 @@ final class LogChecker {
             History history = cluster.checks().commits().history(id);
             long end = Math.min(Math.min(mirror.size(), history.size()), seen.mayLackFrom);
             for (int offset = to; offset < end; offset++) {
-                if (history.isIn(mirror, offset) && !mirror.isLossy() && !isCompactedAtLeader(id, offset)) {
+                if (history.isIn(mirror, offset) && !mirror.isLossy()) {
                     cluster.fail(
                             node + " cut " + id.topicPartition() + " to " + to + ", which had the committed record at "
                                     + offset,
@@ -148,26 +145,6 @@ final class LogChecker {
             }
         }
         mirror.cut(to);
-    }
-
-    /// A leader that rebuilds its epochs after a crash forgets one whose records are all compacted away. Its followers
-    /// then truncate those superseded records.
-    private boolean isCompactedAtLeader(TopicIdPartition id, int offset) {
-        PartitionRegistration registration =
-                cluster.checks().metadata().image().topics().partition(id.topicPartition());
-        if (!cluster.scenario().isCompacted(id.topic()) || registration == null || !registration.hasLeader()) {
-            return false;
-        }
-        SimulatedNode.Process process = cluster.node(registration.leader()).process();
-        SimulatedNode.Broker broker = process == null ? null : process.broker();
-        if (broker == null
-                || !(broker.partitions().get(id.topicPartition()) instanceof HostedPartition.Online(Partition leader))
-                || !(leader.log().read(offset, 1, leader.logEndOffset(), true)
-                        instanceof ReadOutcome.Slice(LogSlice slice))) {
-            return false;
-        }
-        ByteBuffer next = bytes(slice);
-        return next.hasRemaining() && RecordBatch.at(next).baseOffset() > offset;
     }
 
     private void read(SimulatedNode node, TopicIdPartition id, Partition partition, ReplicaMirror mirror, int end) {

@@ -75,9 +75,9 @@ final class BatchFilter {
     }
 
     /// @param aborted whether it holds records of an aborted transaction
-    Outcome records(RecordBatch batch, BatchPayload payload, boolean aborted, boolean lastOfSegment) {
+    Outcome records(RecordBatch batch, BatchPayload payload, boolean aborted, boolean keepsHeader) {
         if (aborted) {
-            return withoutRecords(batch, lastOfSegment);
+            return withoutRecords(batch, keepsHeader);
         }
         int count = 0;
         int read = 0;
@@ -99,7 +99,7 @@ final class BatchFilter {
         }
         boolean newHorizon = tombstones && !batch.hasDeleteHorizon();
         if (count == 0) {
-            return withoutRecords(batch, lastOfSegment);
+            return withoutRecords(batch, keepsHeader);
         }
         return count == read && !newHorizon ? KEEP : new Outcome.Filter(horizon(batch, newHorizon));
     }
@@ -123,12 +123,12 @@ final class BatchFilter {
     }
 
     /// @param ofEmptyTransaction whether it ends a transaction of which no record is left
-    Outcome marker(RecordBatch batch, boolean ofEmptyTransaction, boolean lastOfSegment) {
+    Outcome marker(RecordBatch batch, boolean ofEmptyTransaction, boolean keepsHeader) {
         if (!ofEmptyTransaction) {
             return KEEP;
         }
         if (horizonIsOver(batch) || batch.recordCount() == 0) {
-            return withoutRecords(batch, lastOfSegment);
+            return withoutRecords(batch, keepsHeader);
         }
         if (batch.hasDeleteHorizon()) {
             return KEEP;
@@ -152,9 +152,9 @@ final class BatchFilter {
                 : batch.isControl() && last.producerEpoch() == batch.producerEpoch();
     }
 
-    private Outcome withoutRecords(RecordBatch batch, boolean lastOfSegment) {
+    private Outcome withoutRecords(RecordBatch batch, boolean keepsHeader) {
         boolean lastOfProducer = isLastOfProducer(batch);
-        if (!lastOfSegment && !lastOfProducer) {
+        if (!keepsHeader && !lastOfProducer) {
             return DROP;
         }
         if (batch.recordCount() == 0) {

@@ -292,14 +292,15 @@ public final class Cleaning {
             bytesRead += size;
             // Something has to say where the segment ends: recovery takes a gap for a loss.
             boolean last = position + size == lastBatchEnds;
+            boolean keepsHeader = last || beginsEpoch(batch);
             var payload = workspace.scan.payload();
             BatchFilter.Outcome outcome;
             if (batch.isControl()) {
                 boolean empty = transactions.endsEmptyTransaction(batch, ControlBatches.marker(batch));
-                outcome = filter.marker(batch, empty, last);
+                outcome = filter.marker(batch, empty, keepsHeader);
                 indexKeptAborts();
             } else {
-                outcome = filter.records(batch, payload, transactions.isAborted(batch), last);
+                outcome = filter.records(batch, payload, transactions.isAborted(batch), keepsHeader);
             }
             switch (outcome) {
                 case BatchFilter.Outcome.Drop ignored -> changed = true;
@@ -321,6 +322,14 @@ public final class Cleaning {
             }
             target.limitUnsavedEntries();
             return goOn(size);
+        }
+
+        /// Followers and recovery derive the leader epochs from the batches. As a leader, a replica with a missing
+        /// epoch would have followers truncate committed records, and one with a late start would let them keep
+        /// divergent records. No epoch ends where the log starts.
+        private boolean beginsEpoch(RecordBatch batch) {
+            return batch.baseOffset() > view.localLogStartOffset()
+                    && batch.baseOffset() == view.leaderEpochs().startOffsetOf(batch.partitionLeaderEpoch());
         }
 
         private void indexKeptAborts() throws IOException {

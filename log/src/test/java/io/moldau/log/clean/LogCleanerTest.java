@@ -157,6 +157,28 @@ class LogCleanerTest {
     }
 
     @Test
+    void aReplicaOfACompactedLogKnowsWhereEachEpochEnds() {
+        int[] epochs = {3, 4, 4, 5, 5, 6, 6};
+        String keys = "abbbcbb";
+        for (int i = 0; i < epochs.length; i++) {
+            var batch = new BatchBuilder()
+                    .append(time.milliseconds(), bytes(keys.substring(i, i + 1)), bytes("v"))
+                    .build();
+            log().appendAsLeader(batch, epochs[i], AppendOrigin.CLIENT, time.milliseconds());
+        }
+        assertThat(clean()).isTrue();
+        assertThat(contents()).containsExactly("0:a=v", "4:c=v", "6:b=v");
+
+        var replica = fixture.log(new TopicIdPartition(new Uuid(8, 9), new TopicPartition("replica", 0)));
+        replica.appendAsFollower(LogFixture.bytes(log(), 0, epochs.length));
+
+        assertThat(replica.leaderEpochs()).isEqualTo(log().leaderEpochs());
+        assertThat(LogFixture.batches(replica))
+                .extracting(RecordBatch::baseOffset)
+                .containsExactly(0L, 1L, 3L, 4L, 5L, 6L);
+    }
+
+    @Test
     void aTombstoneStaysForTheTimeItIsGiven() {
         write("a", "1");
         write("a", null);
