@@ -103,12 +103,6 @@ class SimulationTest {
     }
 
     @Test
-    void aDeletionOnAFullDiskTakesNoDirectoryOffline() throws Exception {
-        assertThat(assertHold(Undeletes.FIRST_SEED + 67, 1)).contains("undeleted");
-        assertThat(assertHold(Undeletes.FIRST_SEED + 223, 1)).contains("undeleted");
-    }
-
-    @Test
     void everySeedWithAnAmbushHolds() throws Exception {
         assertHold(Ambush.FIRST_SEED, Long.getLong("moldau.ambush.seeds", AMBUSH_SEEDS));
     }

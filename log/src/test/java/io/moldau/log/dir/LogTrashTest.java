@@ -2,6 +2,7 @@ package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
@@ -124,6 +125,25 @@ class LogTrashTest {
         storage.quota(Long.MAX_VALUE);
         assertThat(LogFixture.records(append(dirs, SUCCESSOR, 1))).hasSize(1);
         assertThat(LogFixture.records(dirs.getOrCreate(RENAMED, CONFIG))).hasSize(20);
+    }
+
+    @Test
+    void noSpaceForTheProducerSnapshotTakesNoDirectoryOffline() throws Exception {
+        var dirs = open();
+        var batch = new BatchBuilder()
+                .producer(7, (short) 0, 0)
+                .append(time.milliseconds(), new byte[1], new byte[20])
+                .build();
+        append(dirs, ORDERS, 1).appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+        dirs.flushAll();
+        storage.quota(0);
+
+        Throwable refusal = catchThrowable(() -> dirs.trash().add(ORDERS.topicPartition()));
+
+        assertThat(dirs.directories()).noneMatch(LogDirState.Offline.class::isInstance);
+        assertThat(refusal).isInstanceOf(ApiException.class);
+        storage.quota(Long.MAX_VALUE);
+        assertThat(LogFixture.records(dirs.getOrCreate(RENAMED, CONFIG))).hasSize(2);
     }
 
     @Test
