@@ -341,7 +341,7 @@ final class SimulatedTransactor extends SimulatedClient {
             return;
         }
         int leader = registration.leader();
-        boolean fenced = checker.isFenced(id, producerId, epoch);
+        boolean fenced = checker.isFenced(id, producerId, epoch) && !checker.awaitsParkedEnd(it, partition);
         dirty = true;
         var topic = new TopicProduceData().setTopicId(partition.topicId());
         topic.partitionData()
@@ -371,8 +371,7 @@ final class SimulatedTransactor extends SimulatedClient {
                     epoch,
                     leader);
             if (error == Errors.NONE) {
-                // An undeleted partition hears of the fence with the parked marker, which aborts this batch too.
-                checker.done("a batch", it, fenced && cluster().undeletes() == null);
+                checker.done("a batch", it, fenced);
                 checker.acknowledged(it, partition, produce.count());
                 step = null;
                 goOn();

@@ -22,6 +22,8 @@ final class TransactionChecker {
     static final class Transaction {
         private final int number;
         private final String id;
+        /// The offset of the committed metadata when it began.
+        private final long metadataOffset;
         /// How many records of each partition were acknowledged.
         private final Map<TopicIdPartition, Integer> acknowledged = new LinkedHashMap<>();
         private final Map<TopicIdPartition, Span> spans = new HashMap<>();
@@ -30,9 +32,10 @@ final class TransactionChecker {
         private @Nullable Boolean told;
         private @Nullable Boolean ended;
 
-        private Transaction(int number, String id) {
+        private Transaction(int number, String id, long metadataOffset) {
             this.number = number;
             this.id = id;
+            this.metadataOffset = metadataOffset;
         }
 
         int number() {
@@ -100,7 +103,8 @@ final class TransactionChecker {
     // ---- what producers know
 
     Transaction begin(String id) {
-        var transaction = new Transaction(transactions.size() + 1, id);
+        var transaction = new Transaction(
+                transactions.size() + 1, id, cluster.checks().metadata().image().offset());
         transactions.put(transaction.number, transaction);
         return transaction;
     }
@@ -137,6 +141,16 @@ final class TransactionChecker {
     boolean isFenced(String id, long producerId, int epoch) {
         Term term = terms.get(id);
         return term != null && term.producerId() == producerId && term.epoch() > epoch;
+    }
+
+    /// Only a marker fences a producer in a partition, and a coordinator does not wait for the markers of a deleted
+    /// topic. Until the parked marker arrives, a batch joins the open transaction there and is aborted with it.
+    boolean awaitsParkedEnd(Transaction transaction, TopicIdPartition partition) {
+        Undeletes undeletes = cluster.undeletes();
+        Span span = transaction.spans.get(partition);
+        return undeletes != null
+                && undeletes.wasInTrashSince(partition.topicId(), transaction.metadataOffset)
+                && (span == null || span.marker < 0);
     }
 
     /// Something that a producer asked was done.

@@ -116,9 +116,12 @@ final class Undeletes {
         SimulatedNode.Process process = cluster.node(node).process();
         SimulatedNode.Broker broker = process == null ? null : process.broker();
         long known = broker == null ? -1 : broker.cache().image().offset();
-        return () -> reclaimed
-                || cluster.checks().metadata().image().trash().contains(topicId)
-                || lastInTrash.getOrDefault(topicId, Long.MIN_VALUE) >= known;
+        return () -> reclaimed || wasInTrashSince(topicId, known);
+    }
+
+    boolean wasInTrashSince(Uuid topicId, long metadataOffset) {
+        return cluster.checks().metadata().image().trash().contains(topicId)
+                || lastInTrash.getOrDefault(topicId, Long.MIN_VALUE) >= metadataOffset;
     }
 
     @Nullable
