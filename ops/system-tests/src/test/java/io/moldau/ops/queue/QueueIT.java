@@ -10,7 +10,6 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.testing.Await;
@@ -19,6 +18,7 @@ import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -38,13 +38,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Delay, back-off, expiry, filters and key order on one node. Only the long form asserts upper time bounds.
+/// Delay, back-off, expiry, filters and key order on one node. Only the long form asserts time goals.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 @RunsIn({Part.CI, Part.GROUPS})
 class QueueIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("moldau.queue.patience", 60));
+    private static final boolean TIMED = Boolean.getBoolean("moldau.long");
     private static final Duration POLL = Duration.ofMillis(50);
     private static final long HOUR_MS = 3_600_000;
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -146,24 +147,33 @@ class QueueIT {
 
     @Test
     void retriesBackOffUpToTheMaximum() throws Exception {
-        boolean timed = Boolean.getBoolean("moldau.long");
-        long firstMs = timed ? 1_000 : 100;
-        queues.create(
-                "retry",
-                Map.of(),
-                Map.of(
-                        "moldau.share.retry.backoff.ms", Long.toString(firstMs),
-                        "moldau.share.retry.backoff.max.ms", Long.toString(3 * firstMs),
-                        "moldau.share.retry.backoff.jitter", "0"));
-        send("none", List.of(job("retry", null, "flaky")));
+        long firstMs = TIMED ? 1_000 : 100;
+        assertBackOffs("retry", Map.of(), firstMs, 2 * firstMs, 3 * firstMs, 3 * firstMs);
+        // Without the maximum the last wait would be over a day, which no slow machine explains.
+        assertBackOffs(
+                "steep",
+                Map.of("moldau.share.retry.backoff.multiplier", "100"),
+                firstMs,
+                3 * firstMs,
+                3 * firstMs,
+                3 * firstMs);
+    }
 
-        var got = receive("retry", 5, it -> it.deliveryCount().orElseThrow() < 5 ? RELEASE : ACCEPT);
+    private void assertBackOffs(String queue, Map<String, String> growth, long... scheduleMs) throws Exception {
+        var settings = new HashMap<>(growth);
+        settings.put("moldau.share.retry.backoff.ms", Long.toString(scheduleMs[0]));
+        settings.put("moldau.share.retry.backoff.max.ms", Long.toString(scheduleMs[scheduleMs.length - 1]));
+        settings.put("moldau.share.retry.backoff.jitter", "0");
+        queues.create(queue, Map.of(), settings);
+        send("none", List.of(job(queue, null, "flaky")));
 
-        long[] schedule = {firstMs, 2 * firstMs, 3 * firstMs, 3 * firstMs};
-        for (int i = 0; i < schedule.length; i++) {
+        int deliveries = scheduleMs.length + 1;
+        var got = receive(queue, deliveries, it -> it.deliveryCount().orElseThrow() < deliveries ? RELEASE : ACCEPT);
+
+        for (int i = 0; i < scheduleMs.length; i++) {
             long waitedMs = got.get(i + 1).atMs() - got.get(i).atMs();
-            System.out.printf("QUEUE back-off of %d ms took %d ms%n", schedule[i], waitedMs);
-            assertThat(waitedMs).isBetween(schedule[i], timed ? schedule[i] * 11 / 10 : Long.MAX_VALUE);
+            System.out.printf("QUEUE back-off of %d ms took %d ms%n", scheduleMs[i], waitedMs);
+            assertThat(waitedMs).isBetween(scheduleMs[i], TIMED ? scheduleMs[i] * 11 / 10 : PATIENCE.toMillis());
         }
     }
 
@@ -299,24 +309,28 @@ class QueueIT {
 
     @Test
     void aChangeOfTheIsolationLevelAppliesToWaitingRecords() throws Exception {
-        queues.create("isolation", WITH_HEADERS, Map.of());
+        // The aborted records wait behind the first one with their key, for as long as the test takes.
+        queues.create("isolation", WITH_HEADERS, Map.of("moldau.share.order", "key"));
+        send("none", List.of(job("isolation", "key", "first")));
         try (var producer = queues.producer(Map.of("transactional.id", "isolation"))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(job("isolation", null, "aborted", DELIVER_AFTER, 1_000))
+            producer.send(job("isolation", "key", "aborted")).get();
+            producer.send(job("isolation", "key", "aborted and delayed", DELIVER_AFTER, 1))
                     .get();
             producer.abortTransaction();
         }
-        send("none", List.of(job("isolation", null, "now")));
-        var got = receive("isolation", 1, ACCEPT_ALL);
-        assumeTrue(got.size() == 1 && got.getFirst().value().equals("now"), "The machine was too slow.");
+        send("none", List.of(job("isolation", null, "read ahead")));
+        assertThat(receive("isolation", 2, it -> it.key() == null ? ACCEPT : RELEASE))
+                .extracting(Delivery::value)
+                .containsExactly("first", "read ahead");
 
         queues.setOfGroup("isolation", "share.isolation.level", "read_committed");
-        send("none", List.of(job("isolation", null, "last", DELIVER_AFTER, 1_000)));
+        send("none", List.of(job("isolation", "key", "last")));
 
-        assertThat(receive("isolation", 1, ACCEPT_ALL))
+        assertThat(receive("isolation", 2, ACCEPT_ALL))
                 .extracting(Delivery::value)
-                .containsExactly("last");
+                .containsExactly("first", "last");
     }
 
     @Test
