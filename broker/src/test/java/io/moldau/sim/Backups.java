@@ -34,7 +34,6 @@ final class Backups {
     static final long FIRST_SEED = 270_000;
     static final String URL = "file:/backups";
 
-    private static final long SEEDS = 10_000;
     private static final long LOOK_NANOS = 500_000;
     private static final long ROUND_NANOS = 1_500_000_000;
     private static final byte ONGOING = 1;
@@ -56,7 +55,7 @@ final class Backups {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.BACKUPS;
     }
 
     void start() {

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// yet. Later they join it with empty disks.
 final class LostQuorum {
     static final long FIRST_SEED = 600_000;
-    private static final long SEEDS = 100_000;
     private static final int MOST_LAG = 60;
 
     private final SimulatedCluster cluster;
@@ -44,7 +43,7 @@ final class LostQuorum {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.LOST_QUORUM;
     }
 
     void start() {

@@ -37,6 +37,14 @@ public final class Planted {
         return Long.MAX_VALUE;
     }
 
+    public static long firstDueInMemory(Object delayedRecords) throws ReflectiveOperationException {
+        var method = delayedRecords.getClass().getDeclaredMethod("firstDueMs");
+        method.setAccessible(true);
+        return (long) method.invoke(delayedRecords);
+    }
+
+    public static void noStandby(Object shares, String groupId, Partition partition) {}
+
     public static long endOfTime(Object partition, int leaderEpoch) {
         return Long.MAX_VALUE;
     }

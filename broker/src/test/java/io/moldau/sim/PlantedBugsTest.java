@@ -1,16 +1,24 @@
 package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Map.Entry;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The simulation is worth something only if it finds what it is there to find: each planted bug, within 2,000 seeds.
+@RunsIn({Part.CI, Part.PLANTED_BUGS})
 class PlantedBugsTest {
 
     private static final int MOST_SEEDS = 2_000;
@@ -19,8 +27,9 @@ class PlantedBugsTest {
     private static final Map<PlantedBug, Long> QUICK = Map.ofEntries(
             Map.entry(PlantedBug.BACKUP_COMPLETE_NOT_HELD, Backups.FIRST_SEED + 6),
             Map.entry(PlantedBug.BACKUP_DATA_BEFORE_OFFSETS, Backups.FIRST_SEED + 49),
-            Map.entry(PlantedBug.NO_FSYNC, 17L),
+            Map.entry(PlantedBug.NO_FSYNC, 40L),
             Map.entry(PlantedBug.DELAYED_RECORDS_FORGOTTEN, WorkQueues.FIRST_SEED),
+            Map.entry(PlantedBug.DUE_RECORD_PASSED_IN_RESCAN, WorkQueues.FIRST_SEED + 156),
             Map.entry(PlantedBug.TIER_COMMIT_UNFENCED, Tiering.FIRST_SEED + 84),
             Map.entry(PlantedBug.LOCAL_DELETION_BEFORE_COMMIT, Tiering.FIRST_SEED),
             Map.entry(PlantedBug.FORGET_PARTITION_EPOCH, Ambush.LATE_SHRINK + 2),
@@ -31,7 +40,7 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.GENERATION_REUSED, 7L),
             Map.entry(PlantedBug.COMMIT_OF_OLD_GENERATION, 7L),
             Map.entry(PlantedBug.LATE_END_TXN, 34L),
-            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 33L),
+            Map.entry(PlantedBug.MARKER_LOST_ON_MOVE, 41L),
             Map.entry(PlantedBug.LAST_STABLE_OFFSET_OFF_BY_ONE, 1L),
             Map.entry(PlantedBug.FENCING_SKIPPED, 2L),
             Map.entry(PlantedBug.SHARE_STATE_NOT_WRITTEN, 1L),
@@ -41,6 +50,9 @@ class PlantedBugsTest {
             Map.entry(PlantedBug.UNKNOWN_LOGS_DELETED, Operator.FIRST_SEED + 4),
             Map.entry(PlantedBug.RETENTION_BEFORE_SETTINGS, Operator.FIRST_SEED + 35));
 
+    /// Seeds that have passed without a bug; several bugs share one.
+    private static final Set<Long> PASSED = ConcurrentHashMap.newKeySet();
+
     @TempDir
     Path scratch;
 
@@ -48,40 +60,45 @@ class PlantedBugsTest {
     @EnumSource(PlantedBug.class)
     void isFound(PlantedBug bug) throws Exception {
         var loader = new PlantedClassLoader(bug);
-        LongFunction<@Nullable String> run = run(loader);
-        long quick = QUICK.getOrDefault(bug, 0L);
-        long seed = quick;
-        String found = run.apply(seed);
-        long next = Long.getLong(
-                "moldau.seed",
-                Tiering.isIn(quick)
-                        ? Tiering.FIRST_SEED
-                        : Backups.isIn(quick)
-                                ? Backups.FIRST_SEED
-                                : WorkQueues.isIn(quick)
-                                        ? WorkQueues.FIRST_SEED
-                                        : Scenario.Family.of(quick).firstSeed());
-        for (long end = next + MOST_SEEDS; found == null && next < end; next++) {
+        var run = run(loader);
+        for (var seeds = seedsFor(bug).iterator(); seeds.hasNext(); ) {
+            long seed = seeds.nextLong();
+            Entry<String, String> failure = run.apply(seed);
             // Otherwise a search could not succeed, and would take long.
             assertThat(loader.missed()).as("calls that were to be replaced").isEmpty();
-            if (next != quick && canShow(bug, new SimulatedCluster(next, scratch, null).scenario())) {
-                seed = next;
-                found = run.apply(seed);
+            if (failure != null && failure.getKey().equals(bug.checker().getName())) {
+                assertThat(loader.notPlanted())
+                        .as("calls that were to be replaced")
+                        .isEmpty();
+                assertPassesWithoutABug(seed);
+                System.out.println(bug + " found by " + failure.getValue());
+                return;
             }
+            System.out.println(bug + " not found by " + (failure == null ? "seed " + seed : failure.getValue()));
         }
+        fail("%s did not find %s in %d seeds", bug.checker().getSimpleName(), bug, MOST_SEEDS);
+    }
 
-        assertThat(loader.notPlanted()).as("calls that were to be replaced").isEmpty();
-        assertThat(found).as("%s was not found with %d seeds", bug, MOST_SEEDS).isNotNull();
-        if (seed != quick || Boolean.getBoolean("moldau.long")) {
+    private void assertPassesWithoutABug(long seed) {
+        if (!PASSED.contains(seed)) {
             assertThat(new PlantedRun(scratch).apply(seed))
                     .as("the same seed without the bug")
                     .isNull();
+            PASSED.add(seed);
         }
-        System.out.println(bug + " found by " + found.lines().findFirst().orElseThrow());
+    }
+
+    private LongStream seedsFor(PlantedBug bug) {
+        long quick = QUICK.getOrDefault(bug, 0L);
+        long first = Long.getLong("moldau.seed", SeedFamily.of(quick).firstSeed());
+        return LongStream.concat(
+                LongStream.of(quick),
+                LongStream.range(first, first + MOST_SEEDS).filter(seed -> seed != quick && canShow(bug, seed)));
     }
 
     /// Whether a search should spend time on a seed.
-    private static boolean canShow(PlantedBug bug, Scenario scenario) {
+    private boolean canShow(PlantedBug bug, long seed) {
+        Scenario scenario = new SimulatedCluster(seed, scratch, null).scenario();
         boolean troubled = scenario.level() > 0 || scenario.family() != Scenario.Family.NEMESIS;
         return switch (bug) {
             case BACKUP_COMPLETE_NOT_HELD -> scenario.transactors() > 0;
@@ -92,14 +109,16 @@ class PlantedBugsTest {
             case LAST_STABLE_OFFSET_OFF_BY_ONE, FENCING_SKIPPED -> scenario.transactors() > 0;
             case COMPACTION_TAKES_NEWEST -> troubled && scenario.compacts();
             case MARKER_LOST_BY_COMPACTION -> troubled && scenario.compacts() && scenario.transactors() > 0;
+            case DUE_RECORD_PASSED_IN_RESCAN -> troubled && WorkQueues.isOrdered(seed) && WorkQueues.delaysFew(seed);
             case SHARE_STATE_NOT_WRITTEN -> troubled && scenario.shareConsumers() > 0;
             default -> troubled;
         };
     }
 
     @SuppressWarnings("unchecked")
-    private LongFunction<@Nullable String> run(PlantedClassLoader loader) throws ReflectiveOperationException {
-        return (LongFunction<@Nullable String>) loader.loadClass("io.moldau.sim.PlantedRun")
+    private LongFunction<@Nullable Entry<String, String>> run(PlantedClassLoader loader)
+            throws ReflectiveOperationException {
+        return (LongFunction<@Nullable Entry<String, String>>) loader.loadClass("io.moldau.sim.PlantedRun")
                 .getConstructor(Path.class)
                 .newInstance(scratch);
     }

@@ -25,8 +25,6 @@ final class Rebalancing {
     static final int BROKERS = 4;
     static final BalanceSettings SETTINGS = new BalanceSettings(null, 1 << 16, 0, 0, 700, 2_000, 300);
 
-    private static final long SEEDS = 100_000;
-
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final long endNanos;
@@ -40,7 +38,7 @@ final class Rebalancing {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.REBALANCING;
     }
 
     void start() {

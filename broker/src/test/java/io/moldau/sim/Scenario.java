@@ -50,27 +50,11 @@ record Scenario(
         int directories,
         Family family) {
 
-    /// Who causes the faults; each has a range of seeds.
+    /// Who causes the faults.
     enum Family {
-        NEMESIS(0),
-        AMBUSH(Ambush.FIRST_SEED),
-        OPERATOR(Operator.FIRST_SEED);
-
-        private final long firstSeed;
-
-        Family(long firstSeed) {
-            this.firstSeed = firstSeed;
-        }
-
-        static Family of(long seed) {
-            return seed >= OPERATOR.firstSeed
-                    ? OPERATOR
-                    : seed >= AMBUSH.firstSeed && !LostQuorum.isIn(seed) ? AMBUSH : NEMESIS;
-        }
-
-        long firstSeed() {
-            return firstSeed;
-        }
+        NEMESIS,
+        AMBUSH,
+        OPERATOR
     }
 
     /// What is forced to the disk.
@@ -118,10 +102,10 @@ record Scenario(
                 && (drawn.shareConsumers() == 0 || (WorkQueues.filters(seed) && drawn.transactors() > 0))) {
             drawn = draw(random);
         }
-        return switch (Family.of(seed)) {
-            case NEMESIS -> drawn;
+        return switch (SeedFamily.of(seed)) {
             case AMBUSH -> drawn.forAmbush();
             case OPERATOR -> drawn.forOperator();
+            default -> drawn;
         };
     }
 

@@ -240,11 +240,13 @@ final class SimulatedCluster {
         return log.hash();
     }
 
-    /// Ends the simulation after this step.
+    /// Ends the simulation after this step. The failure names the calling class as its checker.
     void fail(String message, @Nullable Throwable cause) {
         log.note(null, "FAILED", message);
         if (failure == null) {
-            failure = new SimulationFailure(message, cause);
+            Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                    .getCallerClass();
+            failure = new SimulationFailure(caller.getNestHost(), message, cause);
         }
     }
 
@@ -329,8 +331,12 @@ final class SimulatedCluster {
             transactors.get(i).calmDown(i % 2 > 0);
         }
         if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))) {
+            Complaint complaint = Objects.requireNonNullElse(
+                    complaint(), new Complaint(SimulatedCluster.class, "the clients make no progress"));
             throw failed(new SimulationFailure(
-                    "not well " + RECOVERY_SECONDS + " s after the trouble ended: " + complaint(), null));
+                    complaint.checker(),
+                    "not well " + RECOVERY_SECONDS + " s after the trouble ended: " + complaint.text(),
+                    null));
         }
         if (undeletes == null || !undeletes.hasReclaimed()) {
             checks.finalLook(checks.metadata().image());
@@ -368,7 +374,7 @@ final class SimulatedCluster {
                 machine = scheduler.last();
                 checks.afterStep(machine);
             } catch (RuntimeException | AssertionError e) {
-                throw failed(new SimulationFailure("something was thrown: " + e, e));
+                throw failed(new SimulationFailure(e.getClass(), "something was thrown: " + e, e));
             }
             check();
             driveQuorum();
@@ -379,7 +385,7 @@ final class SimulatedCluster {
                 nextLook = scheduler.now() + 50_000_000;
             }
             if (scheduler.steps() > MAX_STEPS) {
-                throw failed(new SimulationFailure("more than " + MAX_STEPS + " steps", null));
+                throw failed(new SimulationFailure(SimulatedCluster.class, "more than " + MAX_STEPS + " steps", null));
             }
         }
     }
@@ -391,7 +397,12 @@ final class SimulatedCluster {
     }
 
     private SimulationFailure failed(SimulationFailure what) {
-        var text = new StringBuilder("seed ").append(seed).append(": ").append(what.getMessage());
+        var text = new StringBuilder("seed ")
+                .append(seed)
+                .append(", ")
+                .append(what.checker().getSimpleName())
+                .append(": ")
+                .append(what.getMessage());
         text.append("\n  at ")
                 .append(scheduler.now() / 1_000_000)
                 .append(" ms, step ")
@@ -399,7 +410,7 @@ final class SimulatedCluster {
         text.append("\n  ").append(scenario);
         text.append("\n  replay: ").append(Replay.command(seed)).append("\nthe last events:\n");
         log.last().forEach(line -> text.append("  ").append(line).append('\n'));
-        return new SimulationFailure(text.toString(), what.getCause());
+        return new SimulationFailure(what.checker(), text.toString(), what.getCause());
     }
 
     /// Whatever can happen inside the quorum does, one thing at a time.
@@ -585,8 +596,31 @@ final class SimulatedCluster {
                 && commits > membersCommittedBefore + 2;
     }
 
-    /// What is not as it should be, null if nothing.
-    private @Nullable String complaint() {
+    private record Complaint(Class<?> checker, String text) {}
+
+    /// What is not as it should be, null if nothing. Causes come before their effects.
+    private @Nullable Complaint complaint() {
+        String text = clusterComplaint();
+        if (text != null) {
+            return new Complaint(SimulatedCluster.class, text);
+        }
+        text = checks.transactions().complaint();
+        if (text != null) {
+            return new Complaint(TransactionChecker.class, text);
+        }
+        text = clientComplaint();
+        if (text != null) {
+            return new Complaint(SimulatedCluster.class, text);
+        }
+        text = shareConsumers.isEmpty() ? null : shareConsumers.getFirst().complaint();
+        if (text != null) {
+            return new Complaint(checks.queue() == null ? ShareChecker.class : QueueChecker.class, text);
+        }
+        text = Rebalancing.isIn(seed) ? Rebalancing.complaint(checks.metadata().image()) : null;
+        return text == null ? null : new Complaint(Rebalancing.class, text);
+    }
+
+    private @Nullable String clusterComplaint() {
         MetadataImage image = checks.metadata().image();
         if (tiering != null && tiering.orphan() != null) {
             return tiering.orphan();
@@ -625,6 +659,10 @@ final class SimulatedCluster {
                 return producer.waitsFor();
             }
         }
+        return null;
+    }
+
+    private @Nullable String clientComplaint() {
         for (SimulatedConsumer consumer : consumers) {
             // Also of those who wait for transactions: none may hang.
             int committed = checks.commits().history(consumer.partition()).size();
@@ -637,18 +675,6 @@ final class SimulatedCluster {
                 return transactor + " is not done";
             }
         }
-        String transactions = checks.transactions().complaint();
-        if (transactions != null) {
-            return transactions;
-        }
-        String shares =
-                shareConsumers.isEmpty() ? null : shareConsumers.getFirst().complaint();
-        if (shares != null) {
-            return shares;
-        }
-        if (!admin.isDone()) {
-            return "the admin has tasks left";
-        }
-        return Rebalancing.isIn(seed) ? Rebalancing.complaint(image) : null;
+        return admin.isDone() ? null : "the admin has tasks left";
     }
 }

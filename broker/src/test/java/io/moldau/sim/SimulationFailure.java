@@ -7,7 +7,15 @@ final class SimulationFailure extends AssertionError {
 
     private static final long serialVersionUID = 1L;
 
-    SimulationFailure(String message, @Nullable Throwable cause) {
+    private final Class<?> checker;
+
+    SimulationFailure(Class<?> checker, String message, @Nullable Throwable cause) {
         super(message, cause);
+        this.checker = checker;
+    }
+
+    /// The class whose check failed, or that of the exception that a step threw.
+    Class<?> checker() {
+        return checker;
     }
 }

@@ -14,7 +14,6 @@ final class Squeeze {
     /// Seeds of the nemesis from here on have it.
     static final long FIRST_SEED = 400_000;
 
-    private static final long SEEDS = 100_000;
     private static final List<MemoryUse> USES =
             List.of(MemoryUse.PRODUCER_STATES, MemoryUse.GROUPS, MemoryUse.OFFSETS, MemoryUse.TRANSACTIONS);
 
@@ -28,7 +27,7 @@ final class Squeeze {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.SQUEEZE || Tiering.isIn(seed);
     }
 
     /// @param faults false frees everything

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class Tiering {
     static final long FIRST_SEED = 450_000;
     static final String URL = "file:/tier";
-    private static final long SEEDS = 10_000;
 
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
@@ -38,7 +37,7 @@ final class Tiering {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.TIERING;
     }
 
     /// Without retention of the whole log, so that consumers can check every record.

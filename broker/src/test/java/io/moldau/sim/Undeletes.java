@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// its id and in a higher leader epoch, and that no log stays in a broker's trash without its topic.
 final class Undeletes {
     static final long FIRST_SEED = 250_000;
-    private static final long SEEDS = 10_000;
 
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
@@ -34,7 +33,7 @@ final class Undeletes {
     }
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.UNDELETES;
     }
 
     /// A full disk purges the clients' topics, which ends a run. So only every fourth seed has one.

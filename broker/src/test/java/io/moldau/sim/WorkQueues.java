@@ -24,13 +24,12 @@ final class WorkQueues {
     /// The stored state of a work queue outgrows the smallest segments.
     static final int STATE_SEGMENT_BYTES = 32 << 10;
 
-    private static final long SEEDS = 10_000;
     private static final int KEYS = 23;
 
     private WorkQueues() {}
 
     static boolean isIn(long seed) {
-        return seed >= FIRST_SEED && seed < FIRST_SEED + SEEDS;
+        return SeedFamily.of(seed) == SeedFamily.WORK_QUEUES;
     }
 
     /// Transactional producers send no headers, so such seeds have none.
@@ -76,8 +75,12 @@ final class WorkQueues {
     }
 
     /// Where few are delayed, a leader can change while some wait and none is due and unfinished.
+    static boolean delaysFew(long seed) {
+        return seed % 4 == 0;
+    }
+
     static boolean isDelayed(long seed, int sequence) {
-        return sequence % (seed % 4 == 0 ? 41 : 3) == 1;
+        return sequence % (delaysFew(seed) ? 41 : 3) == 1;
     }
 
     static int delayMs(int sequence) {
