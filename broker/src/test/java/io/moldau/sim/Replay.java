@@ -10,8 +10,7 @@ public final class Replay {
     private Replay() {}
 
     static String command(long seed) {
-        return "mvn test -pl broker -am -Dtest=SimulationTest#everySeedHolds -Dmoldau.seed=" + seed
-                + " -Dmoldau.trace=true -Dsurefire.failIfNoSpecifiedTests=false";
+        return ".ci/test 'SimulationTest#everySeedHolds' -Dmoldau.seed=" + seed + " -Dmoldau.trace=true";
     }
 
     /// Arguments: the first seed and how many (1 if not given). One seed is printed event by event.

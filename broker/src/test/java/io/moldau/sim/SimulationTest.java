@@ -2,25 +2,21 @@ package io.moldau.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Whole clusters in trouble. `-Dmoldau.seeds=20000` runs so many instead of the few of a build;
 /// `-Dmoldau.seed=N` replays one, with `-Dmoldau.trace=true` event by event.
+@RunsIn({Part.CI, Part.SIMULATION})
 class SimulationTest {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
@@ -29,10 +25,6 @@ class SimulationTest {
     private static final long MOST_SEEDS_FOR_EVENTS = 60;
     private static final long AMBUSH_SEEDS = LONG ? 10 : 2;
     private static final long OPERATOR_SEEDS = LONG ? 100 : 4;
-    private static final long PROGRESS_SEEDS = 100;
-
-    /// Each seed runs on one thread; so many of them at a time.
-    private static final int THREADS = 2;
 
     /// Any change to a node changes what a seed does, so seeds are added until all of these have happened.
     private static final List<String> MUST_HAPPEN = List.of(
@@ -54,6 +46,15 @@ class SimulationTest {
         return new SimulatedCluster(seed, scratch, Boolean.getBoolean("moldau.trace") ? System.out::println : null);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    @RunsIn({Part.VERIFY, Part.SIMULATION})
+    void theFirstSeedOfEachFamilyHolds(SeedFamily family) {
+        SimulatedCluster cluster = cluster(family.firstSeed());
+        cluster.run();
+        assertThat(cluster.log().kinds()).contains("acknowledged");
+    }
+
     @Test
     void backupsHoldWithAFaultyStore() throws Exception {
         assertThat(assertHold(Backups.FIRST_SEED, Long.getLong("moldau.seeds", LONG ? 50 : 2)))
@@ -69,12 +70,12 @@ class SimulationTest {
         }
         long seeds = Long.getLong("moldau.seeds", SEEDS);
         Set<String> happened = assertHold(0, seeds);
-        for (; seeds < MOST_SEEDS_FOR_EVENTS && !happened.containsAll(MUST_HAPPEN); seeds += THREADS) {
+        for (; seeds < MOST_SEEDS_FOR_EVENTS && !happened.containsAll(MUST_HAPPEN); seeds += SeedRun.THREADS) {
             System.out.println("simulation: " + seeds + " seeds have not reached "
                     + MUST_HAPPEN.stream()
                             .filter(event -> !happened.contains(event))
                             .toList());
-            happened.addAll(assertHold(seeds, THREADS));
+            happened.addAll(assertHold(seeds, SeedRun.THREADS));
         }
 
         assertThat(happened).as("events of these seeds").containsAll(MUST_HAPPEN);
@@ -137,42 +138,7 @@ class SimulationTest {
 
     /// @return the kinds of events that happened
     private Set<String> assertHold(long first, long count) throws Exception {
-        Set<String> happened = ConcurrentHashMap.newKeySet();
-        var next = new AtomicLong(first);
-        long end = first + count;
-        Map<Long, String> failed = new TreeMap<>();
-        try (var threads = Executors.newFixedThreadPool(THREADS)) {
-            List<Callable<Map<Long, String>>> runs = IntStream.range(0, THREADS)
-                    .<Callable<Map<Long, String>>>mapToObj(thread -> () -> failures(next, end, happened))
-                    .toList();
-            for (Future<Map<Long, String>> run : threads.invokeAll(runs)) {
-                failed.putAll(run.get());
-            }
-        }
-        assertThat(failed).isEmpty();
-        return happened;
-    }
-
-    /// Runs seeds until none is left, and tells what went wrong with which.
-    private Map<Long, String> failures(AtomicLong next, long end, Set<String> happened) {
-        Map<Long, String> failed = new TreeMap<>();
-        for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
-            if (seed % PROGRESS_SEEDS == 0) {
-                System.out.println("simulation: seed " + seed + " begins, the last is " + (end - 1));
-            }
-            try {
-                SimulatedCluster cluster = cluster(seed);
-                cluster.run();
-                happened.addAll(cluster.log().kinds());
-            } catch (SimulationFailure failure) {
-                String message = String.valueOf(failure.getMessage());
-                String firstLine = message.lines().findFirst().orElse(message);
-                System.out.println("simulation: " + firstLine);
-                // The whole story of each thread's first one is enough.
-                failed.put(seed, failed.isEmpty() ? message : firstLine);
-            }
-        }
-        return failed;
+        return SeedRun.assertHold(scratch, first, seed -> seed < first + count);
     }
 
     static LongStream repeatedSeeds() {
