@@ -190,9 +190,7 @@ public final class LogDirs implements AutoCloseable {
                 config.producerIdExpirationMs(),
                 new WatchList(),
                 new ProducerMemory(
-                        config.memory().share(MemoryUse.PRODUCER_STATES),
-                        config.producerMinIdleMs(),
-                        TimeUnit.NANOSECONDS.toMillis(time.nanoseconds())),
+                        config.memory().share(MemoryUse.PRODUCER_STATES), config.producerMinIdleMs(), /* nowMs= */ 0),
                 RecordMemory.of(config.memory()),
                 new SegmentMemory(config.memory().share(MemoryUse.SEGMENTS)));
         var dirs = new LogDirs(environment, config);

@@ -29,6 +29,8 @@ public final class LogMaintenance {
     private static final long ANY_TIME = Long.MAX_VALUE - 1;
 
     private final Time time;
+    /// Where the time of [ProducerMemory] is 0. Only a difference of readings survives an overflow of the clock.
+    private final long originNanos;
     private final LogDirs dirs;
     private final LogDirsConfig config;
     private final ProducerEviction producerEviction;
@@ -41,6 +43,7 @@ public final class LogMaintenance {
     LogMaintenance(LogDirs dirs, LogDirsConfig config, Time time, ProducerMemory producerMemory) {
         long nowMs = time.milliseconds();
         this.time = time;
+        this.originNanos = time.nanoseconds();
         this.dirs = dirs;
         this.producerEviction = new ProducerEviction(producerMemory, dirs::logs);
         this.config = config;
@@ -53,7 +56,7 @@ public final class LogMaintenance {
     /// Does what is due.
     public void runOnce(long nowMs) {
         dirs.recovery().report();
-        producerEviction.runOnce(TimeUnit.NANOSECONDS.toMillis(time.nanoseconds()));
+        producerEviction.runOnce(TimeUnit.NANOSECONDS.toMillis(time.nanoseconds() - originNanos));
         attempt(dirs::flushRolled);
         for (var log : dirs.watchedLogs()) {
             if (log.flushIsDue(nowMs)) {

@@ -29,7 +29,9 @@ class ProducerEvictionTest {
     /// Its share holds 514 producers.
     private static final long SMALL_HEAP = 1 << 20;
 
-    private final MockTime time = new MockTime();
+    /// The monotonic clock overflows with its first step.
+    private final MockTime time = new MockTime(1_700_000_000_000L, Long.MAX_VALUE);
+
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(3));
     private MemoryShare share = MemoryShare.unlimited(MemoryUse.PRODUCER_STATES);
 

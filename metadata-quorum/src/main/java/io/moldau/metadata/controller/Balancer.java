@@ -54,6 +54,7 @@ final class Balancer {
     private final OperationQueue queue;
     private final EventLoop loop;
     private final Time time;
+    private final long originNanos;
     private final ControllerMetrics metrics;
 
     private final LoadReports reports = new LoadReports();
@@ -87,13 +88,15 @@ final class Balancer {
         this.queue = queue;
         this.loop = loop;
         this.time = time;
+        this.originNanos = time.nanoseconds();
         this.metrics = metrics;
         this.settings = controller.balance().balancer();
         this.quietFromMs = nowMs();
     }
 
+    /// Since the activation: the clock may overflow, which only a difference of its readings survives.
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(time.nanoseconds());
+        return TimeUnit.NANOSECONDS.toMillis(time.nanoseconds() - originNanos);
     }
 
     LoadReportResponse reported(LoadReportRequest report) {

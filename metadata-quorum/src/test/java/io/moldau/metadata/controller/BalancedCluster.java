@@ -66,7 +66,9 @@ final class BalancedCluster {
     private static final int STEP_MS = 500;
 
     private final SplittableRandom random;
-    private final MockTime time = new MockTime();
+    /// The monotonic clock overflows while the first moves run.
+    private final MockTime time = new MockTime(1_700_000_000_000L, Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(30));
+
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private final SimulatedQuorum.Group group;
     private final List<QuorumController> controllers = new ArrayList<>();
