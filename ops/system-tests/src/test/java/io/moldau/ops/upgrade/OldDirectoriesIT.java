@@ -59,8 +59,7 @@ class OldDirectoriesIT {
 
             StoredContent.verify(cluster);
 
-            assertThat(node.plan().data()).isDirectoryNotContaining("glob:**-stray");
-            assertThat(node.output()).doesNotContain("hazard kind=", " ERROR ");
+            StoredNode.assertOpenedCleanly(node);
             node.stop();
             assertThat(stamp(node.plan().data()))
                     .as("the level after a run of this release")

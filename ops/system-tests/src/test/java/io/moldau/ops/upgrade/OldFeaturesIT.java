@@ -47,8 +47,7 @@ class OldFeaturesIT {
                             .succeeded())
                     .contains("Verified 2 cuts");
 
-            assertThat(node.plan().data()).isDirectoryNotContaining("glob:**-stray");
-            assertThat(node.output()).doesNotContain("hazard kind=", " ERROR ");
+            StoredNode.assertOpenedCleanly(node);
         }
     }
 

@@ -34,7 +34,6 @@ final class StoredFeatures {
             "remote.log.storage.system.enable", "true",
             "remote.log.manager.task.interval.ms", "200",
             "log.retention.check.interval.ms", "200",
-            "log.initial.task.delay.ms", "0",
             "moldau.topic.trash.ms", CENTURY_MS,
             "share.coordinator.state.topic.num.partitions", "1",
             "share.coordinator.state.topic.replication.factor", "1",

@@ -1,7 +1,11 @@
 package io.moldau.ops.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.ops.chaos.cluster.ClusterPlan;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,5 +41,13 @@ enum StoredNode {
             cluster.node(1).reconfigure(settings -> settings.remove("controller.quorum.voters"));
         }
         return cluster;
+    }
+
+    /// Nothing was set aside or reported. A slow machine may delay the first election, so `no_quorum` must only be
+    /// over.
+    static void assertOpenedCleanly(NodeHandle node) throws Exception {
+        assertThat(node.plan().data()).isDirectoryNotContaining("glob:**-stray");
+        assertThat(node.output()).doesNotContain(" ERROR ").doesNotContainPattern("hazard kind=(?!no_quorum )");
+        assertThat(AdminPages.hasHazard(node, "no_quorum")).isFalse();
     }
 }
