@@ -3,6 +3,7 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.coordinator.group.consumer.EmbeddedProtocol;
 import io.moldau.broker.coordinator.runtime.CoordinatorResult;
 import io.moldau.broker.coordinator.runtime.Reply;
+import io.moldau.broker.coordinator.runtime.ShardMemory;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.Invariant;
@@ -11,7 +12,6 @@ import io.moldau.wire.message.JoinGroupResponseData;
 import io.moldau.wire.message.JoinGroupResponseData.JoinGroupResponseMember;
 import io.moldau.wire.message.SyncGroupResponseData;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,6 +46,8 @@ public final class ClassicGroup implements Group {
 
     // Ids handed out with MEMBER_ID_REQUIRED whose owners have not come back yet (KIP-394).
     private final Set<String> pendingJoinMembers = new LinkedHashSet<>();
+
+    private long pendingIdBytes;
     // Members of this generation that have not asked for their assignment yet (KAFKA-9801's successor).
     private final Set<String> pendingSyncMembers = new LinkedHashSet<>();
     private int storedGeneration = -1;
@@ -188,8 +190,15 @@ public final class ClassicGroup implements Group {
         return pendingJoinMembers.contains(memberId);
     }
 
-    Set<String> pendingJoinMembers() {
-        return Collections.unmodifiableSet(pendingJoinMembers);
+    /// The weight of the pending members' ids. Kept as a sum, because the group is weighed after each join.
+    long pendingIdBytes() {
+        return pendingIdBytes;
+    }
+
+    private void removePendingJoin(String memberId) {
+        if (pendingJoinMembers.remove(memberId)) {
+            pendingIdBytes -= ShardMemory.ofText(memberId);
+        }
     }
 
     int pendingJoinCount() {
@@ -198,7 +207,9 @@ public final class ClassicGroup implements Group {
 
     void addPending(String memberId) {
         Invariant.check(!has(memberId), () -> "member " + memberId + " of " + groupId + " cannot be pending");
-        pendingJoinMembers.add(memberId);
+        if (pendingJoinMembers.add(memberId)) {
+            pendingIdBytes += ShardMemory.ofText(memberId);
+        }
     }
 
     /// Whether an assignment of this generation is on its way to the log. A second one would be what the next
@@ -251,7 +262,7 @@ public final class ClassicGroup implements Group {
         if (reply != null) {
             awaitingJoin++;
         }
-        pendingJoinMembers.remove(member.memberId());
+        removePendingJoin(member.memberId());
     }
 
     /// Removes a member, a pending member, or nobody. Whoever of it waits must have been answered before.
@@ -270,7 +281,7 @@ public final class ClassicGroup implements Group {
         if (isLeader(memberId)) {
             leaderId = members.isEmpty() ? null : members.keySet().iterator().next();
         }
-        pendingJoinMembers.remove(memberId);
+        removePendingJoin(memberId);
         pendingSyncMembers.remove(memberId);
     }
 

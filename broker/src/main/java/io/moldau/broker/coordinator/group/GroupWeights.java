@@ -75,9 +75,7 @@ final class GroupWeights {
                     + ofProtocols(member.protocols())
                     + member.assignment().length;
         }
-        for (String pending : group.pendingJoinMembers()) {
-            bytes += MEMBER_BYTES / 2 + ofText(pending) + ofText(group.groupId());
-        }
+        bytes += group.pendingIdBytes() + group.pendingJoinCount() * (MEMBER_BYTES / 2 + ofText(group.groupId()));
         Set<String> topics = group.subscribedTopics();
         return bytes + (topics == null ? 0 : ofNames(topics));
     }

@@ -37,10 +37,12 @@ class ClassicGroupsTest {
         assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.MEMBER_ID_REQUIRED);
         assertThat(first.memberId()).startsWith("client-");
         assertThat(it.group().size()).isZero();
+        assertThat(it.group().pendingIdBytes()).isGreaterThan(first.memberId().length());
 
         var second = it.join(first.memberId());
         it.advance(0);
 
+        assertThat(it.group().pendingIdBytes()).isZero();
         assertThat(error(second)).isEqualTo(Errors.NONE);
         assertThat(second.get().generationId()).isEqualTo(1);
         assertThat(second.get().leader()).isEqualTo(first.memberId());
