@@ -27,6 +27,9 @@ public final class LeakCheckExtension implements AfterAllCallback {
 
     /// Collects garbage, lets Netty look at what was collected, and takes what it found.
     static List<String> findLeaks() throws InterruptedException {
+        if (!LeakRecorder.mayHaveLeaks()) {
+            return List.of();
+        }
         // The collector hands over all references of one round in no certain order and before those of the next round.
         awaitCollection();
         awaitCollection();

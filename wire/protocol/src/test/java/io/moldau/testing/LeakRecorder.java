@@ -1,8 +1,11 @@
 package io.moldau.testing;
 
 import io.netty.util.ResourceLeakDetector;
+import io.netty.util.ResourceLeakTracker;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Netty's leak detector, with the leaks kept so that a test can fail of them. The build names it to Netty in
 /// `io.netty.customResourceLeakDetector`.
@@ -11,6 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
 
     private static final List<String> LEAKS = new CopyOnWriteArrayList<>();
+
+    private static final AtomicLong UNRELEASED = new AtomicLong();
 
     // The two shapes of constructor that Netty looks for.
 
@@ -27,6 +32,47 @@ public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
         var leaks = List.copyOf(LEAKS);
         LEAKS.removeAll(leaks);
         return leaks;
+    }
+
+    /// False proves that nothing has leaked, without a garbage collection.
+    static boolean mayHaveLeaks() {
+        return UNRELEASED.get() > 0;
+    }
+
+    @Override
+    public @Nullable ResourceLeakTracker<T> track(T resource) {
+        ResourceLeakTracker<T> tracker = super.track(resource);
+        return tracker == null ? null : new Counted<>(tracker);
+    }
+
+    @Override
+    public ResourceLeakTracker<T> trackForcibly(T resource) {
+        return new Counted<>(super.trackForcibly(resource));
+    }
+
+    private record Counted<T>(ResourceLeakTracker<T> tracker) implements ResourceLeakTracker<T> {
+        Counted {
+            UNRELEASED.incrementAndGet();
+        }
+
+        @Override
+        public void record() {
+            tracker.record();
+        }
+
+        @Override
+        public void record(Object hint) {
+            tracker.record(hint);
+        }
+
+        @Override
+        public boolean close(T resource) {
+            boolean closed = tracker.close(resource);
+            if (closed) {
+                UNRELEASED.decrementAndGet();
+            }
+            return closed;
+        }
     }
 
     /// Netty's own detector looks only where errors are logged.
