@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.common.FullDisk;
 import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /// A JVM that was not started by the launcher, on a system that speaks Russian.
+@RunsIn(Part.CI)
 class TranslatedErrorsTest {
 
     @Test

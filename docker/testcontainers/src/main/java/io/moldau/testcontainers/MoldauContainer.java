@@ -68,12 +68,15 @@ public class MoldauContainer extends GenericContainer<MoldauContainer> {
 
     @Override
     protected void containerIsStarting(InspectContainerResponse container) {
+        String script = startScript(
+                settings, getBootstrapServers(), container.getConfig().getHostName() + ":" + NETWORK_PORT);
+        copyFileToContainer(Transferable.of(script, 0755), SCRIPT);
+    }
+
+    static String startScript(Map<String, String> settings, String outside, String inside) {
         var all = new LinkedHashMap<>(settings);
         all.put("listeners", "OUTSIDE://:" + CLIENT_PORT + ",INSIDE://:" + NETWORK_PORT);
-        all.put(
-                "advertised.listeners",
-                "OUTSIDE://" + getBootstrapServers() + ",INSIDE://"
-                        + container.getConfig().getHostName() + ":" + NETWORK_PORT);
+        all.put("advertised.listeners", "OUTSIDE://" + outside + ",INSIDE://" + inside);
         all.put("inter.broker.listener.name", "INSIDE");
         all.put("listener.security.protocol.map", "OUTSIDE:PLAINTEXT,INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT");
         all.put("admin.listener", "http://:" + ADMIN_PORT);
@@ -82,6 +85,6 @@ public class MoldauContainer extends GenericContainer<MoldauContainer> {
         all.forEach((key, value) -> script.append(" -o '")
                 .append((key + "=" + value).replace("'", "'\\''"))
                 .append('\''));
-        copyFileToContainer(Transferable.of(script.append('\n').toString(), 0755), SCRIPT);
+        return script.append('\n').toString();
     }
 }

@@ -72,6 +72,7 @@ class ArchiveIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"server", "controller", "broker"})
+    @RunsIn({Part.VERIFY, Part.RELEASE})
     void theSampleSettingsAreValid(String name) throws IOException {
         String sample = Files.readString(home.resolve("config/" + name + ".properties"));
         Path file = Files.writeString(directory.resolve(name), sample.replaceAll("(?m)^#(?=[a-z])", ""));
@@ -83,6 +84,7 @@ class ArchiveIT {
     }
 
     @Test
+    @RunsIn({Part.VERIFY, Part.RELEASE})
     void everyLibraryHasItsLicence() throws IOException {
         List<String> listed = Files.readAllLines(home.resolve("licenses/THIRD-PARTY.txt")).stream()
                 .filter(line -> line.matches("\\S+-\\* .*"))
@@ -99,6 +101,7 @@ class ArchiveIT {
     }
 
     @Test
+    @RunsIn({Part.VERIFY, Part.RELEASE})
     void theDocsAndDashboardsAreComplete() throws IOException {
         assertThat(home.resolve("dashboards/alerts.yml")).isNotEmptyFile();
         assertThat(files(home, ".md")).hasSizeGreaterThan(20).allSatisfy(page -> {

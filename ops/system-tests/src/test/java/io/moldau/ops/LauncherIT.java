@@ -30,6 +30,7 @@ class LauncherIT {
     Path folder;
 
     @Test
+    @RunsIn({Part.VERIFY, Part.OPERATIONS})
     void aStartSaysWhereItListensWhereTheDataIsAndHowToTryIt() {
         try (var node = NodeProcess.start(folder.resolve("data"))) {
             assertThat(node.output())
@@ -44,6 +45,7 @@ class LauncherIT {
     }
 
     @Test
+    @RunsIn({Part.VERIFY, Part.OPERATIONS})
     void itIsOneProcessThatStopsCleanlyOnSigterm() {
         try (var node = NodeProcess.start(folder.resolve("data"))) {
             var command = ProcessHandle.of(node.pid()).orElseThrow().info().command();

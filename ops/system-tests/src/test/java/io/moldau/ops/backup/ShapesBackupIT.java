@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is not a plain log: tiered records, a log start inside a batch, and rights.
-@RunsIn({Part.CI, Part.BACKUP})
+@RunsIn({Part.VERIFY, Part.BACKUP})
 class ShapesBackupIT {
     private static final TopicPartition TIERED = new TopicPartition("tiered", 0);
     private static final TopicPartition TRIMMED = new TopicPartition("trimmed", 0);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Metrics that real clients push, asked for by Apache Kafka's own tool, and told by the node (KIP-714).
-@RunsIn({Part.CI, Part.CLIENTS})
+@RunsIn({Part.VERIFY, Part.CLIENTS})
 class ClientMetricsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

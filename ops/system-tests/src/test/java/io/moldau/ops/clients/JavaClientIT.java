@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's own Java client: administration, every codec, groups and offsets.
 @ExtendWith(SharedNode.class)
-@RunsIn({Part.CI, Part.CLIENTS})
+@RunsIn({Part.VERIFY, Part.CLIENTS})
 class JavaClientIT {
 
     private static final String RUN =

@@ -97,6 +97,7 @@ class CommandsIT {
     }
 
     @Test
+    @RunsIn({Part.VERIFY, Part.OPERATIONS})
     void theNodeAndItsFiles() throws Exception {
         assertThat(asked("brokers")).contains("online", node.bootstrap());
         assertThat(asked("explain broker 1")).startsWith("ok: ");

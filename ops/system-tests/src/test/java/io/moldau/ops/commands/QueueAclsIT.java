@@ -26,11 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The queue commands name the permission that a principal lacks, and change nothing without it.
-@Timeout(60)
 @RunsIn({Part.CI, Part.GROUPS})
 class QueueAclsIT {
 

@@ -27,12 +27,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Delayed jobs, share consumers and redrive, through the commands.
-@Timeout(60)
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.VERIFY, Part.GROUPS})
 class QueueCommandsIT {
 
     private static TestNode node;

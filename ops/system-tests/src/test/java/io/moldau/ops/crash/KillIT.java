@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// kill -9 in mid-produce: with acks=all and an idempotent producer nothing acknowledged is lost, moved or doubled.
 ///
 /// `-Dmoldau.long=true` kills twenty times instead of twice.
-@RunsIn({Part.CI, Part.CRASH})
+@RunsIn({Part.VERIFY, Part.CRASH})
 class KillIT {
 
     private static final String TOPIC = "killed";

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka Streams in a group of its own protocol (KIP-1071): the broker makes the topics and gives out the tasks, and
 /// counts stay exact while an instance goes and another one takes over.
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.VERIFY, Part.GROUPS})
 class StreamsGroupIT {
 
     private static final String APPLICATION = "counter";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Adopts clusters of Apache Kafka with the commands of `migration.md`, under clients that stay connected.
 @Timeout(900)
-@RunsIn({Part.CI, Part.MIGRATION})
+@RunsIn({Part.VERIFY, Part.MIGRATION})
 class AdoptIT {
 
     private static final boolean KILLED = true;

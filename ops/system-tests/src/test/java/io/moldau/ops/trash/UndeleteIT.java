@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes, Kafka's clients and the commands.
-@RunsIn({Part.CI, Part.BACKUP})
+@RunsIn({Part.VERIFY, Part.BACKUP})
 class UndeleteIT {
     @TempDir
     private static Path folder;

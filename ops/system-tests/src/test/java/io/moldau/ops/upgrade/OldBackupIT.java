@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backup that an earlier release wrote is verified and restored with all its content.
 @Timeout(300)
-@RunsIn({Part.CI, Part.UPGRADE})
+@RunsIn({Part.VERIFY, Part.UPGRADE})
 class OldBackupIT {
 
     @TempDir
