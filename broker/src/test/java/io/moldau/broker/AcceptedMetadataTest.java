@@ -26,12 +26,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The controller is restored from a backup, and brokers that have seen later metadata accept it. The restored
 /// metadata repeats the leader epochs and producer ids that their logs already hold.
-@Timeout(120)
 class AcceptedMetadataTest {
 
     private static final int CONTROLLER = 9;

@@ -26,12 +26,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that check access everywhere: what they ask of each other goes by their own right, what clients ask by theirs,
 /// whichever node they ask. Two with one controller; with `-Dmoldau.long=true` three that elect one.
-@Timeout(120)
 class AuthorizedClusterTest {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

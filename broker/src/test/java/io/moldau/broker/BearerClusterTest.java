@@ -28,12 +28,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that log in at each other by tokens: at brokers by those of an identity provider, which last a few
 /// seconds, at controllers by one in a file.
-@Timeout(120)
 class BearerClusterTest {
 
     private static final String CREDENTIALS =

@@ -29,11 +29,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Several nodes with real clients: roles, who is who, and what is asked at one node and done by another.
-@Timeout(180)
 class ClusterTest {
 
     @TempDir

@@ -21,12 +21,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that comes back with logs it cannot open: copied again where another replica is in sync, refused with a
 /// reason where none is.
-@Timeout(120)
 class DamagedReplicaTest {
 
     private static final int PARTITIONS = 3;

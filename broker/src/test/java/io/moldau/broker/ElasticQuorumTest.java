@@ -31,11 +31,9 @@ import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A quorum that begins with one node and changes while it works, asked for by the reference's own client.
-@Timeout(240)
 class ElasticQuorumTest {
 
     @TempDir

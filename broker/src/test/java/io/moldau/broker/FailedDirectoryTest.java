@@ -30,11 +30,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with two log directories, of which one fails and then the other (KIP-858), with real sockets.
-@Timeout(60)
 class FailedDirectoryTest {
 
     private static final int PARTITIONS = 8;

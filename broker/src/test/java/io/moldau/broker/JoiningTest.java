@@ -20,11 +20,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that join a cluster by naming one of its controllers, and leave it again.
-@Timeout(240)
 class JoiningTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

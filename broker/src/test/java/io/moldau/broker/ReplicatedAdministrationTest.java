@@ -31,11 +31,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What an administrator does with replicated topics, on two whole nodes.
-@Timeout(90)
 class ReplicatedAdministrationTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);

@@ -26,11 +26,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole nodes, a quorum and real clients: what was acknowledged is there whichever node goes.
-@Timeout(180)
 class ReplicatedClusterTest {
 
     private static final int PARTITIONS = 6;

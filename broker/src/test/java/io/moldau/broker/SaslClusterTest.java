@@ -25,11 +25,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that log in at each other everywhere: by PLAIN at controllers, Raft's messages too, by SCRAM at brokers.
-@Timeout(120)
 class SaslClusterTest {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

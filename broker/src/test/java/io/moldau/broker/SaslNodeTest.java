@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.admin.Admin;
@@ -291,8 +290,7 @@ class SaslNodeTest {
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
                 var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("again"));
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
-            while (System.nanoTime() < end) {
+            while (reauthentications(producer) < 2) {
                 producer.send(new ProducerRecord<>("again", "x")).get();
                 sent++;
                 read += consumer.poll(Duration.ofMillis(20)).count();
@@ -300,12 +298,14 @@ class SaslNodeTest {
             while (read < sent) {
                 read += consumer.poll(Duration.ofMillis(500)).count();
             }
-            assertThat(producer.metrics().entrySet().stream()
-                            .filter(metric -> metric.getKey().name().equals("successful-reauthentication-total"))
-                            .mapToDouble(metric -> (double) metric.getValue().metricValue())
-                            .sum())
-                    .isGreaterThanOrEqualTo(2);
         }
         assertThat(read).isEqualTo(sent);
+    }
+
+    private static double reauthentications(KafkaProducer<?, ?> producer) {
+        return producer.metrics().entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals("successful-reauthentication-total"))
+                .mapToDouble(metric -> (double) metric.getValue().metricValue())
+                .sum();
     }
 }

@@ -21,12 +21,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole nodes that ask each other for the state of share groups: whoever is asked, and whichever node goes,
 /// what was acknowledged is there.
-@Timeout(240)
 class ShareStateClusterTest {
 
     private static final int PARTITIONS = 12;

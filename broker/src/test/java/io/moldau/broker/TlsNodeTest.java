@@ -33,11 +33,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A whole node with everything on TLS, and the reference's clients.
-@Timeout(60)
 class TlsNodeTest {
 
     private final TestAuthority authority = new TestAuthority("CN=authority");

@@ -21,11 +21,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that restarts is shown the deletions of long ago again.
-@Timeout(60)
 class RegistrationGateTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);

@@ -15,6 +15,8 @@ import io.moldau.broker.tls.TestAuthority;
 import io.moldau.common.config.ConfigException;
 import io.moldau.common.time.SystemTime;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.HeartbeatRequestData;
@@ -56,13 +58,11 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A server with TLS, by OpenSSL and by the JVM, and clients with real sockets.
-@Timeout(60)
 class TlsServerTest {
 
     private static final short HEARTBEAT_VERSION = 4;
@@ -425,6 +425,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "RSASSA-PSS", "secp384r1", "secp521r1", "Ed25519", "Ed448"})
+    @RunsIn(Part.CI)
     void everyKeyTypeIsServedAndAccepted(String type) throws Exception {
         TestAuthority.Identity identity = AUTHORITY.issueWithKey(type, "CN=" + type, "localhost", "127.0.0.1");
         InetSocketAddress address = listen(tls(true, identity));

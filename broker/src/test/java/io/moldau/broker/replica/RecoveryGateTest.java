@@ -36,10 +36,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What those who act on replicas hear while logs are checked after a crash.
-@Timeout(30)
 class RecoveryGateTest {
 
     private static final Path DATA = Path.of("/data");

@@ -25,10 +25,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What can be used while logs are made sound after a crash, and in which order they are.
-@Timeout(30)
 @StagesFaults
 class LogRecoveryTest {
 

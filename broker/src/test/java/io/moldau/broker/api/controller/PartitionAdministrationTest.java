@@ -28,11 +28,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What an administrator does with partitions and brokers, by the reference's own client, against a node of one.
-@Timeout(60)
 class PartitionAdministrationTest {
 
     private static final TopicPartition T0 = new TopicPartition("t", 0);

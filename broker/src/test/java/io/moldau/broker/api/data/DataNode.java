@@ -133,12 +133,35 @@ public final class DataNode implements AutoCloseable {
             RequestMetrics metrics,
             int sessionSlots)
             throws IOException {
-        this(directory, storage, network, port, metrics, sessionSlots, MemoryBudget.unlimited(), network.eventLoops());
+        this(
+                directory,
+                storage,
+                network,
+                port,
+                metrics,
+                sessionSlots,
+                MemoryBudget.unlimited(),
+                network.eventLoops(),
+                new SystemTime());
     }
 
     /// A node whose connections share one event loop, and that fsyncs on its disk threads.
     static DataNode withOneLoop(Path directory, LogStorage storage, MemoryBudget memory) throws IOException {
-        return new DataNode(directory, storage, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 10, memory, 1);
+        return new DataNode(
+                directory, storage, NetworkConfig.DEFAULTS, 0, RequestMetrics.NONE, 10, memory, 1, new SystemTime());
+    }
+
+    static DataNode withClock(Path directory, Time time) throws IOException {
+        return new DataNode(
+                directory,
+                new NioLogStorage(),
+                NetworkConfig.DEFAULTS,
+                0,
+                RequestMetrics.NONE,
+                10,
+                MemoryBudget.unlimited(),
+                1,
+                time);
     }
 
     /// Occupies the disk threads until the latch is counted down.
@@ -158,10 +181,10 @@ public final class DataNode implements AutoCloseable {
             RequestMetrics metrics,
             int sessionSlots,
             MemoryBudget budget,
-            int eventLoops)
+            int eventLoops,
+            Time time)
             throws IOException {
         this.memory = budget;
-        Time time = new SystemTime();
         logs = LogDirs.open(
                 List.of(directory),
                 storage,

@@ -2,7 +2,10 @@ package io.moldau.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.time.Time;
 import io.moldau.metadata.quota.QuotaKey;
+import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
 import io.moldau.wire.message.ApiVersionsRequestData;
 import io.moldau.wire.message.ApiVersionsResponseData;
 import io.moldau.wire.message.FetchRequestData;
@@ -17,9 +20,11 @@ import io.moldau.wire.protocol.ApiKey;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,12 +38,27 @@ class QuotaTest {
     @TempDir
     Path directory;
 
+    private final MockTime time = new MockTime();
     private DataNode node;
     private RawClient client;
 
+    /// A pause of the machine moves no quota window, and a request still takes some time.
+    private record Ticking(MockTime time) implements Time {
+        @Override
+        public long milliseconds() {
+            return time.milliseconds();
+        }
+
+        @Override
+        public long nanoseconds() {
+            time.advanceNanos(5_000);
+            return time.nanoseconds();
+        }
+    }
+
     @BeforeEach
     void start() throws Exception {
-        node = new DataNode(directory);
+        node = DataNode.withClock(directory, new Ticking(time));
         node.createTopic("t", 1);
         client = new RawClient(node.address());
     }
@@ -100,20 +120,28 @@ class QuotaTest {
                 .throttleTimeMs();
     }
 
-    private static long msSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    /// Sends a request, which must not be served before the throttle time has passed on the node's clock.
+    private <T> T servedAfter(int throttleMs, Supplier<T> request) {
+        var response = CompletableFuture.supplyAsync(request);
+        time.advanceMillis(Math.max(0, throttleMs - 10));
+        assertThat(Await.within(Duration.ofMillis(throttleMs), response::isDone))
+                .as("served while throttled")
+                .isFalse();
+        Await.until("the response", () -> {
+            time.advanceMillis(10);
+            return response.isDone();
+        });
+        return response.join();
     }
 
     @Test
     void aProducerIsAnsweredAtOnceAndThenNotReadFor() {
         assertThat(produce(150_000)).isZero();
         node.quota("raw", QuotaKey.PRODUCER_BYTE_RATE, LIMIT);
-        long before = System.nanoTime();
         int throttleMs = produce(150_000);
         // One and a half seconds' worth; the window is one second at least.
         assertThat(throttleMs).isBetween(400, 510);
-        ask();
-        assertThat(msSince(before)).isGreaterThanOrEqualTo(throttleMs);
+        servedAfter(throttleMs, this::ask);
     }
 
     @Test
@@ -124,19 +152,17 @@ class QuotaTest {
         node.quota("raw", QuotaKey.CONSUMER_BYTE_RATE, LIMIT);
         // No more than the quota has room for, though all was asked for.
         assertThat(bytes(fetch(-1, -1, 0))).isBetween(80_000, 100_000);
-        long before = System.nanoTime();
         FetchResponseData empty = fetch(-1, 0, 2);
         // With their headers the batches are a little more than two seconds' worth.
         assertThat(empty.throttleTimeMs()).isBetween(1, 1010);
         assertThat(empty.responses()).isEmpty();
         assertThat(empty.sessionId()).isZero();
         assertThat(node.sessions.size()).isZero();
-        FetchResponseData next = fetch(-1, -1, 2);
-        assertThat(msSince(before)).isGreaterThanOrEqualTo(empty.throttleTimeMs());
+        FetchResponseData next = servedAfter(empty.throttleTimeMs(), () -> fetch(-1, -1, 2));
         // As in Kafka the window is between one sample and two long, so it may take a second time.
         while (next.throttleTimeMs() > 0) {
             assertThat(next.responses()).isEmpty();
-            next = fetch(-1, -1, 2);
+            next = servedAfter(next.throttleTimeMs(), () -> fetch(-1, -1, 2));
         }
         assertThat(bytes(next)).isGreaterThan(80_000);
     }
@@ -156,11 +182,9 @@ class QuotaTest {
         for (int i = 0; i < 3; i++) {
             assertThat(fetch(7, -1, 0).throttleTimeMs()).isZero();
         }
-        long before = System.nanoTime();
         int throttleMs = ask();
         assertThat(throttleMs).isBetween(1, 1000);
-        FetchResponseData empty = fetch(-1, -1, 0);
-        assertThat(msSince(before)).isGreaterThanOrEqualTo(throttleMs);
+        FetchResponseData empty = servedAfter(throttleMs, () -> fetch(-1, -1, 0));
         assertThat(empty.throttleTimeMs()).isBetween(1, 1000);
         assertThat(empty.responses()).isEmpty();
     }

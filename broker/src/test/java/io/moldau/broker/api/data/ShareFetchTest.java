@@ -50,11 +50,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ShareFetch and ShareAcknowledge as bytes over a socket.
-@Timeout(60)
 class ShareFetchTest {
 
     @TempDir

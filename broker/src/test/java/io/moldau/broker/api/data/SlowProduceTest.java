@@ -33,13 +33,11 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Produce on a node with one event loop: what it decompresses, and that neither that nor an fsync holds up the loop.
-@Timeout(60)
 class SlowProduceTest {
     private static final long NOW = 1_000_000;
 

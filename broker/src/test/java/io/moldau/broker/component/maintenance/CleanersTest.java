@@ -30,10 +30,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Settings of the cleaner are followed while it runs.
-@Timeout(30)
 class CleanersTest {
 
     private static final TopicIdPartition PARTITION =

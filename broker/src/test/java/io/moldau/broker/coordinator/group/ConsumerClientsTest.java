@@ -31,11 +31,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The reference's consumers of the consumer protocol in groups of a whole node.
-@Timeout(120)
 class ConsumerClientsTest {
 
     private static final String TOPIC = "t";

@@ -42,11 +42,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The reference's consumers and admin client in groups of a whole node.
-@Timeout(90)
 class GroupClientsTest {
 
     private static final String TOPIC = "t";

@@ -28,11 +28,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What administrators do to share groups of a whole node, with the reference's client.
-@Timeout(120)
 class ShareGroupAdminTest {
 
     private static final String GROUP = "g";

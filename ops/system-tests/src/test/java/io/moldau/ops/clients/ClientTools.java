@@ -57,7 +57,7 @@ public final class ClientTools {
     public static Path librdkafka() {
         var folder = cache().resolve("clients-librdkafka");
         if (!Files.exists(folder.resolve("installed"))) {
-            missing("librdkafka with a share consumer is not built; `.ci/run long` builds it.");
+            missing("librdkafka with a share consumer is not built; `.ci/install groups` builds it.");
         }
         return folder.resolve("src");
     }

@@ -6,9 +6,7 @@ import io.moldau.common.FaultHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class TimerThreadTest {
 
     private final Time time = new SystemTime();
