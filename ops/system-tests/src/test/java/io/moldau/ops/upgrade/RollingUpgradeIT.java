@@ -63,13 +63,13 @@ class RollingUpgradeIT {
     private int previousLevel;
 
     @Test
-    @RunsIn(Part.CI)
+    @RunsIn({Part.CI, Part.UPGRADE})
     void fromTheLastRelease() throws Exception {
         upgradeFrom("62373bb4", 4, false);
     }
 
     @ParameterizedTest(name = "{0}, dynamic voters: {2}")
-    @CsvSource({"0a734be9, 0, false", "0a734be9, 0, true", "62373bb4, 4, false", "62373bb4, 4, true"})
+    @CsvSource({"0a734be9, 0, false", "0a734be9, 0, true", "62373bb4, 4, true"})
     void fromEachRelease(String commit, int level, boolean dynamic) throws Exception {
         upgradeFrom(commit, level, dynamic);
     }
