@@ -73,6 +73,8 @@ final class SegmentIndexer {
             long firstOffset, long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
         if (position == 0) {
             firstBatchTimestamp = timestamp;
+        } else if (firstOffset > nextOffset) {
+            indexBatchBeforeGap();
         }
         lastBatchPosition = position;
         appendedPosition = -1;
@@ -92,6 +94,16 @@ final class SegmentIndexer {
             bytesSinceIndexEntry = 0;
         }
         bytesSinceIndexEntry += sizeInBytes;
+    }
+
+    /// A flipped bit could move this batch into the gap without overlapping the next one.
+    private void indexBatchBeforeGap() {
+        int lastOffset = relative(nextOffset - 1);
+        int indexedPosition = indexes.offsets.count() == 0 ? -1 : indexes.offsets.lastValue();
+        if (lastBatchPosition > indexedPosition && lastOffset > indexes.offsets.lastKey()) {
+            indexes.offsets.append(lastOffset, lastBatchPosition);
+            appendTimeEntry();
+        }
     }
 
     void appendTimeEntry() {

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogFixture;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.RecordBatch;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 @StagesFaults
 class DamagedReadTest {
@@ -51,6 +57,27 @@ class DamagedReadTest {
         var refused = damaged.refused();
         assertThat(refused).as(where).hasSizeBetween(1, 4);
         assertThat(damaged.refused()).as(where).isEqualTo(refused);
+    }
+
+    @Test
+    void aBatchThatMovedIntoTheFollowingGapIsRefused() throws IOException {
+        var damaged =
+                new DamagedLog(new Random(0), LogConfig.DEFAULTS.toBuilder().compact(true));
+        for (long offset : new long[] {0, 100, 101}) {
+            var batch = new BatchBuilder()
+                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                    .build();
+            batch.putLong(RecordBatch.BASE_OFFSET_OFFSET, offset)
+                    .putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, LogFixture.EPOCH);
+            damaged.written.put(offset, batch.duplicate());
+            damaged.log().appendAsFollower(batch, LogFixture.EPOCH);
+        }
+        damaged.restart().open();
+
+        // The first batch's offset becomes 16.
+        damaged.storage.flipBit(DamagedLog.PARTITION.resolve("00000000000000000000.log"), 7 * 8 + 4);
+
+        assertThat(damaged.refused()).containsExactly(0L);
     }
 
     @Seeds(count = 100)
