@@ -35,12 +35,11 @@ public final class ClientTools {
         return "/usr/bin/python3";
     }
 
-    /// A Python of its own with the newest confluent-kafka that conda-forge has. Not every machine can get it, so its
-    /// tests are skipped without it, in CI too.
+    /// A Python of its own with the newest confluent-kafka that conda-forge has.
     static String currentPython() {
         var python = cache().resolve("clients-conda/bin/python").toString();
         if (!runs(List.of(python, "-c", "import confluent_kafka"), Map.of())) {
-            throw new TestAbortedException(
+            missing(
                     "A current confluent-kafka for Python is not installed; `.ci/run clients` installs it by micromamba.");
         }
         return python;
