@@ -56,7 +56,7 @@ public final class GroupComponent implements Component {
                         new GroupRecordDecoder(),
                         Compression.forId(config.get(GroupKeys.OFFSETS_TOPIC_COMPRESSION_CODEC)),
                         config.get(GroupKeys.OFFSETS_LOAD_BUFFER_SIZE),
-                        config.get(GroupKeys.OFFSETS_COMMIT_TIMEOUT_MS)));
+                        groupConfig.offsetCommitTimeoutMs()));
         node.closings().add("group coordinator", runtime::close);
         this.groups = new GroupCoordinator(
                 runtime,
