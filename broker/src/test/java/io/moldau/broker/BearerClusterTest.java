@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.sasl.TestTokens;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that log in at each other by tokens: at brokers by those of an identity provider, which last a few
 /// seconds, at controllers by one in a file.
+@RunsIn(Part.CI)
 class BearerClusterTest {
 
     private static final String CREDENTIALS =

@@ -10,6 +10,8 @@ import io.moldau.broker.peer.NodeApi;
 import io.moldau.broker.peer.PeerClient;
 import io.moldau.common.time.SystemTime;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that log in at each other everywhere: by PLAIN at controllers, Raft's messages too, by SCRAM at brokers.
+@RunsIn(Part.CI)
 class SaslClusterTest {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -21,6 +21,8 @@ import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -45,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Reads and background work reach a partition's files by name without the log's lock. If the directory is renamed
 /// meanwhile,
 /// the missing name is not a disk failure. The rename is tried before each of the work's file operations.
+@RunsIn(Part.CI)
 class DeletionRacesTest {
 
     private static final List<Path> DISKS = List.of(Path.of("/first"), Path.of("/second"));

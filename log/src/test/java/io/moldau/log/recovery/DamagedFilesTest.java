@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 /// `-Dmoldau.seeds=10000`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @StagesFaults
+@RunsIn(Part.CI)
 class DamagedFilesTest {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");

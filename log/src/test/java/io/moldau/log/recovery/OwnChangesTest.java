@@ -12,6 +12,8 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The damage check accepts every way in which the node itself replaces segment files, at whichever step it crashes.
 @StagesFaults
+@RunsIn(Part.CI)
 class OwnChangesTest {
 
     private static final long FAR = 5_000_000_000L;

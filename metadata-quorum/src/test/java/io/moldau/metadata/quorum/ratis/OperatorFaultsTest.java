@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs [OperatorDay]s. `-Dmoldau.long=true` or `-Dmoldau.operator.seeds=N` runs more of them,
 /// `-Dmoldau.seed=N` one.
-@RunsIn({Part.VERIFY, Part.RAFT})
+@RunsIn({Part.CI, Part.RAFT})
 class OperatorFaultsTest {
 
     private static final int SHORT_SEEDS = 2;

@@ -24,6 +24,8 @@ import io.moldau.metadata.record.MetadataBatch;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
+import io.moldau.testing.Part;
+import io.moldau.testing.RunsIn;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +60,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Quorums of several voters: how they grow and shrink, and how voters that were away or lost their log come back.
+@RunsIn({Part.CI, Part.RAFT})
 class RatisClusterTest {
 
     private static final Time TIME = new SystemTime();
