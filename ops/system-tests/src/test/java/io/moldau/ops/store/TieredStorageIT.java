@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +58,7 @@ class TieredStorageIT {
     private final List<TierLoad> loads = new ArrayList<>();
 
     @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void nothingIsLostAndNoOrphanIsLeft() throws Exception {
         try (var s3 = new SeaweedFs(folder.resolve("s3"));
                 ObjectStore store = S3Store.open(s3.settings("tier"));
