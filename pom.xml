@@ -81,6 +81,7 @@
     <mockito.version>5.20.0</mockito.version>
     <hamcrest.version>3.0</hamcrest.version>
     <archunit.version>1.5.0</archunit.version>
+    <jol.version>0.17</jol.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes.version>25.0.0</kubernetes.version> <!-- of the client whose classes hold the schema of Kubernetes 1.34 -->
     <japicmp.version>0.27.0</japicmp.version>
@@ -160,6 +161,7 @@
       <dependency><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId><version>${javapoet.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>org.openjdk.jol</groupId><artifactId>jol-core</artifactId><version>${jol.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes.version}</version></dependency>

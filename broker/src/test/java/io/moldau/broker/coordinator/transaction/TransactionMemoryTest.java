@@ -1,6 +1,6 @@
 package io.moldau.broker.coordinator.transaction;
 
-import static io.moldau.broker.Heap.usedBytes;
+import static io.moldau.broker.Heap.reachableBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.coordinator.runtime.Timeline;
@@ -15,7 +15,7 @@ class TransactionMemoryTest {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMemoryTest.class);
 
-    private static final int IDS = 100_000;
+    private static final int IDS = 1_000;
 
     @Test
     void anIdleIdIsSmall() {
@@ -27,7 +27,7 @@ class TransactionMemoryTest {
                 TransactionMetrics.NONE);
         var decoder = new TransactionRecordDecoder();
         shard.timeline().writeAt(Timeline.COMMITTED);
-        long before = usedBytes();
+        long before = reachableBytes(shard);
         for (int i = 0; i < IDS; i++) {
             var state = TransactionHarness.stateOf(TransactionStatus.COMPLETE_COMMIT, 5, 2);
             var record = TransactionRecords.state("application-of-somebody-" + i, state, 2);
@@ -38,7 +38,7 @@ class TransactionMemoryTest {
                             ByteBuffer.wrap(record.encodedKey()),
                             ByteBuffer.wrap(Objects.requireNonNull(record.encodedValue())))));
         }
-        long each = (usedBytes() - before) / IDS;
+        long each = (reachableBytes(shard) - before) / IDS;
         assertThat(shard.census().ids()).isEqualTo(IDS);
         LOG.warn("an idle transactional id of 30 characters takes {} bytes", each);
         assertThat(each).isBetween(100L, 400L);
