@@ -46,6 +46,8 @@ class SaslNodeTest {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required ";
 
+    private static final Duration SESSION = Duration.ofSeconds(3);
+
     private static TestNode node;
     private static TestTokens provider;
 
@@ -76,7 +78,7 @@ class SaslNodeTest {
                 "listener.name.plain.plain.sasl.jaas.config",
                 PLAIN + "user_alice=\"alice secret\";",
                 "listener.name.sasl.plain.connections.max.reauth.ms",
-                "1500",
+                Long.toString(SESSION.toMillis()),
                 "delegation.token.secret.key",
                 "of the cluster",
                 "moldau.initial.scram.users",
@@ -293,10 +295,12 @@ class SaslNodeTest {
             while (reauthentications(producer) < 2) {
                 producer.send(new ProducerRecord<>("again", "x")).get();
                 sent++;
-                read += consumer.poll(Duration.ofMillis(20)).count();
-            }
-            while (read < sent) {
-                read += consumer.poll(Duration.ofMillis(500)).count();
+                while (read < sent) {
+                    read += consumer.poll(SESSION).count();
+                }
+                // A request that is sent just before the session ends may arrive after it. So the producer, which has
+                // no retries, idles until then. The consumer keeps fetching.
+                assertThat(consumer.poll(SESSION)).isEmpty();
             }
         }
         assertThat(read).isEqualTo(sent);
