@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class LeaderHandover {
     private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
 
     private static final long RETRY_MS = 25;
+    private static final long CATCH_UP_MS = 100;
 
     private final RaftMember member;
     private final Time time;
@@ -46,7 +48,8 @@ final class LeaderHandover {
             return;
         }
         try {
-            var request = rpc.nextElectionRequest();
+            // The first follower may have just failed, and then never catches up.
+            var caughtUp = rpc.nextElectionRequest().completeOnTimeout(null, CATCH_UP_MS, TimeUnit.MILLISECONDS);
             CompletableFuture<RaftClientReply> transfer = own.getRaftServer()
                     .transferLeadershipAsync(new TransferLeadershipRequest(
                             member.clientId,
@@ -56,10 +59,10 @@ final class LeaderHandover {
                             followers.getFirst(),
                             timeoutMs))
                     .orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
-            CompletableFuture.anyOf(request, transfer).get();
+            CompletableFuture.anyOf(caughtUp, transfer).get();
             for (int attempt = 0; !transfer.isDone(); attempt++) {
                 // A follower that hangs must leave time for another.
-                if (offer(rpc, followers.get(attempt % followers.size()), request.get(), timeoutMs / 2)) {
+                if (offer(own, rpc, followers.get(attempt % followers.size()), timeoutMs / 2)) {
                     break;
                 }
                 transfer.copy()
@@ -77,10 +80,18 @@ final class LeaderHandover {
         }
     }
 
-    private static boolean offer(
-            TransportRpc rpc, RaftPeerId follower, StartLeaderElectionRequestProto request, long timeoutMs) {
+    /// A follower refuses while it lacks the last entry, so it is safe to ask early.
+    private boolean offer(RaftServer.Division own, TransportRpc rpc, RaftPeerId follower, long timeoutMs) {
+        if (!own.getInfo().isLeader()) {
+            return false;
+        }
+        var header = RaftRpcRequestProto.newBuilder()
+                .setRequestorId(member.selfId.toByteString())
+                .setReplyId(follower.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(member.groupId))
+                .build();
         try {
-            return rpc.startElection(follower, request, timeoutMs);
+            return rpc.startElection(header, timeoutMs);
         } catch (IOException e) {
             LOG.debug("voter {} does not take over the leadership", follower, e);
             return false;

@@ -44,7 +44,7 @@ final class TransportRpc implements RaftServerRpc {
     private final PeerAddresses addresses;
     private final Set<TransportLogAppender> appenders = ConcurrentHashMap.newKeySet();
     private volatile @Nullable GuardedServer guarded;
-    private volatile CompletableFuture<StartLeaderElectionRequestProto> electionRequest = new CompletableFuture<>();
+    private volatile CompletableFuture<@Nullable Void> electionRequest = new CompletableFuture<>();
 
     TransportRpc(RpcType rpcType, RaftTransport transport, PeerAddresses addresses) {
         this.rpcType = rpcType;
@@ -77,7 +77,7 @@ final class TransportRpc implements RaftServerRpc {
     /// never end the transfer, and so refuse writes for as long as it leads.
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
-        electionRequest.complete(request);
+        electionRequest.complete(null);
         return StartLeaderElectionReplyProto.getDefaultInstance();
     }
 
@@ -107,22 +107,21 @@ final class TransportRpc implements RaftServerRpc {
     // ---- For a handover.
 
     /// Completes when the next transfer of leadership has stopped writes, and a follower has the whole log.
-    CompletableFuture<StartLeaderElectionRequestProto> nextElectionRequest() {
-        var next = new CompletableFuture<StartLeaderElectionRequestProto>();
+    CompletableFuture<@Nullable Void> nextElectionRequest() {
+        var next = new CompletableFuture<@Nullable Void>();
         electionRequest = next;
         return next;
     }
 
     /// @return whether the follower has started an election
-    boolean startElection(RaftPeerId follower, StartLeaderElectionRequestProto request, long timeoutMs)
-            throws IOException {
-        RaftRpcRequestProto header = request.getServerRequest().toBuilder()
-                .setReplyId(follower.toByteString())
-                .build();
+    boolean startElection(RaftRpcRequestProto header, long timeoutMs) throws IOException {
         return await(send(
                         header,
                         RaftMessage.START_ELECTION,
-                        () -> request.toBuilder().setServerRequest(header).build(),
+                        () -> StartLeaderElectionRequestProto.newBuilder()
+                                .setServerRequest(header)
+                                .setLeaderLastEntry(guarded().log().last().toProto())
+                                .build(),
                         StartLeaderElectionReplyProto.parser(),
                         timeoutMs))
                 .getServerReply()

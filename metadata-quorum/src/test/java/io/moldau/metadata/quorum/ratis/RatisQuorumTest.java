@@ -752,6 +752,34 @@ class RatisQuorumTest {
         next.append(next.awaitReady(), config("after", "value"));
     }
 
+    /// Both followers are equally far, so in one of the two cases the first choice is the one that has failed.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void leadershipIsHandedOverAlthoughAFollowerFailsWithAnEntryInFlight(int failed) throws Exception {
+        List<Member> members = startPatientVoters(3);
+        Member leader = members.getFirst();
+        int epoch = leader.awaitReady();
+        leader.quorum.append(bootstrap(epoch)).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        awaitWatched(members);
+        var inFlight = new AtomicBoolean();
+        network.fail(message -> {
+            if (message.kind() != RaftMessage.APPEND) {
+                return false;
+            }
+            inFlight.set(true);
+            return network.sent(RaftMessage.START_ELECTION) == 0;
+        });
+        leader.quorum.append(batch(epoch, config("in", "flight")));
+        Await.until("an append request", inFlight::get);
+        network.detach(failed);
+
+        leader.quorum.resign(TimeUnit.SECONDS.toMillis(WAIT_SECONDS));
+
+        assertThat(leader.quorum.state().leading()).isFalse();
+        Member next = awaitLeader(members.subList(1, 3));
+        next.append(next.awaitReady(), config("after", "value"));
+    }
+
     @Test
     void aLeaderWithoutASuccessorAcceptsWritesAgain() throws Exception {
         Member leader = startPatientVoters(3).getFirst();
