@@ -44,9 +44,10 @@
     <!-- How many accesses the report of a leaked buffer shows. Each access then costs a stack trace. -->
     <moldau.test.leak.records>0</moldau.test.leak.records>
     <errorprone.java.flags/>
-    <!-- Error Prone's checks take much of the compiler's time. CI=true adds those that fail a build, -Dmoldau.warnings=true all. -->
+    <!-- Error Prone and NullAway take much of the compiler's time. CI=true adds the checks that fail a build, -Dmoldau.warnings=true all. -->
     <moldau.warnings>false</moldau.warnings>
-    <errorprone.warnings>-XepDisableAllChecks -Xep:NullAway:ERROR</errorprone.warnings>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.plugin>
+    <errorprone.argument>-proc:none</errorprone.argument> <!-- a compiler argument cannot be empty -->
     <!-- The limit of every test and lifecycle method without a @Timeout of its own. -->
     <moldau.test.timeout>5m</moldau.test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt of that limit, or is a dynamic test, which JUnit does not limit. -->
@@ -205,7 +206,8 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${moldau.test.forks}</forkCount>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} -Dmoldau.part=${moldau.part} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${moldau.test.leak.records} -Dio.netty.customResourceLeakDetector=io.moldau.testing.LeakRecorder -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- The simulator and the Ratis clusters take longest, and so must not start last. -->
             <runOrder>reversealphabetical</runOrder>
@@ -216,7 +218,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} -Dmoldau.part=${moldau.part} ${moldau.test.flags}</argLine>
+            <argLine>${moldau.jvm.flags} -XX:+UseSerialGC ${moldau.test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Djunit.jupiter.execution.timeout.default=${moldau.test.timeout} ${moldau.test.flags}</argLine>
+            <systemPropertyVariables><moldau.part>${moldau.part}</moldau.part></systemPropertyVariables>
             <forkedProcessTimeoutInSeconds>${moldau.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -277,7 +280,7 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:NotJavadoc:OFF ${errorprone.warnings} -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>${errorprone.argument}</arg>
                 </compilerArgs>
               </configuration>
             </plugin>
@@ -288,12 +291,12 @@
     <profile>
       <id>ci</id>
       <activation><property><name>env.CI</name><value>true</value></property></activation>
-      <properties><errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings></properties>
+      <properties><errorprone.argument>${errorprone.plugin} -XepDisableAllWarnings</errorprone.argument></properties>
     </profile>
     <profile>
       <id>warnings</id>
       <activation><property><name>moldau.warnings</name><value>true</value></property></activation>
-      <properties><errorprone.warnings/></properties>
+      <properties><errorprone.argument>${errorprone.plugin}</errorprone.argument></properties>
     </profile>
     <!-- The launcher's build: no static checks, and no tests compiled. -->
     <profile>
