@@ -9,6 +9,8 @@ from xml.etree import ElementTree
 UNFILTERED = "io.moldau.wire.generator."
 FAILURE_TAGS = ("failure", "error", "flakyFailure", "flakyError")
 DETAIL_LINES = 8
+# The short forms also run without root or containers. The suites judge their skipped tests by a list.
+MAY_SKIP = ("verify", "ci", "kafka-suite", "librdkafka-suite")
 
 
 @dataclass
@@ -25,6 +27,8 @@ class Part:
             return "FAILED"
         if self.passed == 0 and self.name != "lint":
             return "NO TEST RAN"
+        if self.skipped and self.name not in MAY_SKIP:
+            return "INCOMPLETE"
         return "passed"
 
     def add(self, case: ElementTree.Element) -> None:

@@ -4,6 +4,9 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /// The sets of tests that run together. `.ci/run long` reads the names and one-line descriptions from [#UNIT] on.
+///
+/// A description that ends with "in N runs" makes the parts `NAME-1` to `NAME-N`. They share the rounds of each test
+/// equally, and each draws its own seed.
 public enum Part {
     /// `mvn verify`: needs only the JDK, has fixed seeds, and passes on a busy machine.
     VERIFY,
@@ -30,8 +33,10 @@ public enum Part {
     PARITY,
     /// Consumer, share and streams groups, and work queues
     GROUPS,
-    /// Lost voters, replicas and metadata, and quorum recovery
+    /// Lost replicas and metadata, and quorum recovery
     SAFETY,
+    /// Lost, stalled, moved and added voters
+    VOTERS,
     /// Growing, draining and balancing; slow and hung brokers
     BALANCE,
     /// Rolling upgrades, and data stored by earlier releases
@@ -46,23 +51,25 @@ public enum Part {
     LIMITS,
     /// Killed, restarted and isolated brokers under load
     FAILOVER,
-    /// Random kills, pauses and network faults
+    /// Random kills, pauses and network faults, in 2 runs
     CHAOS,
-    /// Transactions while brokers are killed
+    /// Transactions while brokers are killed, in 2 runs
     TRANSACTIONS,
-    /// An exactly-once copy while brokers and clients are killed
+    /// An exactly-once copy while brokers and clients are killed, in 2 runs
     EXACTLY_ONCE,
     /// Kills and power loss of a single node
     CRASH,
-    /// Power loss in a cluster
+    /// Power loss in a cluster, in 2 runs
     POWER_LOSS,
     /// I/O errors and corrupt files
     DISK_FAULTS,
     /// Full disks of a single node
     FULL_DISK,
+    /// A full metadata disk of a single node
+    FULL_METADATA_DISK,
     /// A full disk in a cluster
     FULL_DISK_CLUSTER,
-    /// Random operator mistakes
+    /// Random operator mistakes, in 2 runs
     OPERATOR,
     /// The archive, package, image, chart and test modules
     RELEASE,

@@ -79,7 +79,7 @@ class ChaosIT {
         try (var cluster = ClusterProcesses.start(plan);
                 var run = new ChaosRun(cluster, settings)) {
             var faults = new Faults(cluster, ChaosRun.TOPIC, random(settings));
-            for (int round = 0; round < ChaosOptions.rounds(20); round++) {
+            for (int round = 0; round < Rounds.of(20); round++) {
                 run.round(faults.kill(faults.choose(target)));
             }
             assertClean(run.finish());
@@ -99,7 +99,7 @@ class ChaosIT {
                 var run = new ChaosRun(cluster, settings)) {
             var faults = new Faults(cluster, ChaosRun.TOPIC, random(settings));
             var kinds = List.copyOf(EnumSet.allOf(Kind.class));
-            for (int round = 0; round < ChaosOptions.rounds(200); round++) {
+            for (int round = 0; round < Rounds.of(200); round++) {
                 run.round(faults.draw(kinds));
             }
             assertClean(run.finish());
@@ -119,7 +119,7 @@ class ChaosIT {
                         ClusterPlan.isolated(subject, folder, namespaces).combined(3));
                 var run = new ChaosRun(cluster, settings)) {
             var faults = new Faults(cluster, ChaosRun.TOPIC, random(settings));
-            for (int round = 0; round < ChaosOptions.rounds(20); round++) {
+            for (int round = 0; round < Rounds.of(20); round++) {
                 run.round(faults.isolate(
                         faults.choose(round % 2 == 0 ? Target.BUSIEST : Target.ACTIVE_CONTROLLER), namespaces));
             }

@@ -26,10 +26,6 @@ final class ChaosOptions {
         return given.isEmpty() ? new SecureRandom().nextInt(Integer.MAX_VALUE) : Long.parseLong(given);
     }
 
-    static int rounds(int usual) {
-        return Integer.getInteger("moldau.chaos.rounds", usual);
-    }
-
     static int partitions(int usual) {
         return Integer.getInteger("moldau.chaos.partitions", usual);
     }

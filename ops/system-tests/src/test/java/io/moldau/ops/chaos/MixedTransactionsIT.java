@@ -63,7 +63,7 @@ class MixedTransactionsIT {
             var random = new Random(settings.seed());
             var faults = new CoordinatorFaults(
                     cluster, new Faults(cluster, "mixed-a", random), mixed.transactionalIds(), List.of(), random);
-            for (int round = 0; round < ChaosOptions.rounds(200); round++) {
+            for (int round = 0; round < Rounds.of(200); round++) {
                 run.round(faults.draw());
             }
             assertClean(run.finish());

@@ -39,7 +39,7 @@ class ShareGroupChaosIT {
 
     private void run(Subject subject, boolean strict) throws Exception {
         long seed = ChaosOptions.seed();
-        int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 10 : 2);
+        int kills = Rounds.of(ChaosOptions.LONG ? 10 : 2);
         int recordsPerKill = Math.ceilDiv(ChaosOptions.LONG ? 100_000 : 4_000, kills);
         System.out.printf("share: %s, seed %d%n", subject, seed);
         var plan = ShareRun.plan(subject, folder).with("moldau.share.strict.delivery.count", Boolean.toString(strict));

@@ -77,7 +77,7 @@ class StreamsExactlyOnceIT {
             cluster.await("leaders", PATIENCE, () -> cluster.view().allInSync(topics));
             input.sendUsers();
             input.start();
-            int kills = ChaosOptions.rounds(ChaosOptions.LONG ? 8 : 1);
+            int kills = Rounds.of(ChaosOptions.LONG ? 8 : 1);
             var programs = new ArrayList<StreamsPrograms>();
             try {
                 programs.add(new StreamsPrograms(cluster.bootstrap(), protocol, "first", folder));

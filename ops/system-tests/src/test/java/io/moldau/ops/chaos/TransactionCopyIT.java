@@ -68,7 +68,7 @@ class TransactionCopyIT {
                     copy.transactionalIds(),
                     copy.groups(),
                     random);
-            for (int round = 0; round < ChaosOptions.rounds(200); round++) {
+            for (int round = 0; round < Rounds.of(200); round++) {
                 run.round(faults.draw());
             }
             assertClean(run.finish());

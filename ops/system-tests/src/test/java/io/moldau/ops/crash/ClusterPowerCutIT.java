@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.moldau.ops.chaos.ChaosRun;
 import io.moldau.ops.chaos.Fault;
 import io.moldau.ops.chaos.Report;
+import io.moldau.ops.chaos.Rounds;
 import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
@@ -48,17 +49,13 @@ class ClusterPowerCutIT {
     @Test
     @Timeout(value = 120, unit = TimeUnit.MINUTES)
     void oneOfThree() throws Exception {
-        cuts("power cuts of one of three", rounds(100), 0);
+        cuts("power cuts of one of three", Rounds.of(100), 0);
     }
 
     @Test
     @Timeout(value = 120, unit = TimeUnit.MINUTES)
     void allAtOnce() throws Exception {
-        cuts("power cuts of all three", 0, rounds(50));
-    }
-
-    private static int rounds(int usual) {
-        return Integer.getInteger("moldau.chaos.rounds", usual);
+        cuts("power cuts of all three", 0, Rounds.of(50));
     }
 
     private void cuts(String scenario, int ofOne, int ofAll) throws Exception {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.ChaosRun;
 import io.moldau.ops.chaos.Fault;
+import io.moldau.ops.chaos.Rounds;
 import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.ops.chaos.cluster.NodeHandle;
@@ -84,7 +85,7 @@ class DiskFaultsIT {
         long seed = seed();
         System.out.println("disk faults: seed " + seed);
         var random = new Random(seed);
-        run(random.ints(Integer.getInteger("moldau.chaos.rounds", 50), 0, Integer.MAX_VALUE)
+        run(random.ints(Rounds.of(50), 0, Integer.MAX_VALUE)
                 .mapToObj(it -> draw(new Random(it)))
                 .toList());
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.ops.chaos.ChaosRun;
 import io.moldau.ops.chaos.Fault;
+import io.moldau.ops.chaos.Rounds;
 import io.moldau.ops.chaos.RunSettings;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
 import io.moldau.testing.Part;
@@ -52,9 +53,7 @@ class OperatorFaultsIT {
                     days.add(faults.make(OperatorFaults.Day.valueOf(day)));
                 }
             }
-            Stream.generate(faults::draw)
-                    .limit(Integer.getInteger("moldau.chaos.rounds", LONG ? 50 : 0))
-                    .forEach(days::add);
+            Stream.generate(faults::draw).limit(Rounds.of(LONG ? 50 : 0)).forEach(days::add);
             for (int i = 0; i < days.size(); i++) {
                 System.out.printf(
                         "chaos: round %d of %d begins at %s: %s%n",

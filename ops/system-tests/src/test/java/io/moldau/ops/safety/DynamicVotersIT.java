@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A quorum that began with its first controller and that the others joined by themselves, as in docker/kubernetes.
 @Timeout(600)
-@RunsIn(Part.SAFETY)
+@RunsIn(Part.VOTERS)
 class DynamicVotersIT {
 
     private static final int BROKER = 1;

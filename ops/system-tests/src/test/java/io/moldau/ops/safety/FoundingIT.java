@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Which controllers may found a cluster, and what a start with other voters than the founding ones does.
 @Timeout(600)
-@RunsIn(Part.SAFETY)
+@RunsIn(Part.VOTERS)
 class FoundingIT {
 
     private static final String VOTERS = "controller.quorum.voters";

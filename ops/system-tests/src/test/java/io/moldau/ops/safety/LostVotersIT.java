@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Fixed voters lose their disks. An empty voter helps no stale one to win and founds no second cluster.
 @Timeout(600)
-@RunsIn(Part.SAFETY)
+@RunsIn(Part.VOTERS)
 class LostVotersIT {
 
     private static final int BROKER = 1;
@@ -41,7 +41,7 @@ class LostVotersIT {
     }
 
     @Test
-    @RunsIn({Part.CI, Part.SAFETY})
+    @RunsIn({Part.CI, Part.VOTERS})
     void anEmptyVoterDoesNotElectAStaleOne() throws Exception {
         drill.node(9).stop();
         drill.write("young", BROKER);
@@ -61,7 +61,7 @@ class LostVotersIT {
     }
 
     @Test
-    @RunsIn({Part.CI, Part.SAFETY})
+    @RunsIn({Part.CI, Part.VOTERS})
     void twoEmptyVotersDoNotOutvoteARunningSurvivor() throws Exception {
         // A leader would bring them up to date if they were quick enough.
         int survivor = drill.awaitActiveController() == 9 ? 8 : 9;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Controllers are restarted on other ports, with settings that name these.
 @Timeout(600)
-@RunsIn(Part.SAFETY)
+@RunsIn(Part.VOTERS)
 class MovedControllersIT {
 
     @TempDir

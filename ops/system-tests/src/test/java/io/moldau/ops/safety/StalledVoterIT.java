@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// One of three voters is down and the other follower's disk hangs, so only the leader can store a change.
 @Timeout(600)
-@RunsIn(Part.SAFETY)
+@RunsIn(Part.VOTERS)
 class StalledVoterIT {
 
     /// Longer than the 3 s after which a leader sends entries again.

@@ -333,6 +333,7 @@ class FullDiskIT {
     /// The reserve serves deletions and more. Once somebody else has taken that too, and the log cannot grow, the node
     /// ends and says why. Started again, as by a service manager, it is back when there is space.
     @Test
+    @RunsIn({Part.CI, Part.FULL_METADATA_DISK})
     void theDiskOfTheMetadataIsFull() throws Exception {
         SmallVolume.assumePossible(folder);
         try (var volume = SmallVolume.mount(folder.resolve("disk"), VOLUME_MIB);
