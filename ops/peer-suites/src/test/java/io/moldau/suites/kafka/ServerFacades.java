@@ -120,7 +120,10 @@ public final class ServerFacades {
             }
         }
         node.start();
-        Await.pass(RECONNECT_BACKOFF);
+        // Other tests restart several brokers within their consumer's max.poll.interval.ms.
+        if (settings.containsKey("group.share.record.lock.duration.ms")) {
+            Await.pass(RECONNECT_BACKOFF);
+        }
     }
 
     private static void deleteRunMarks(String directory) {
