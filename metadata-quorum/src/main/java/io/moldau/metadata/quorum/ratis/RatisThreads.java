@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -15,6 +16,8 @@ final class RatisThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
 
     private static final String LOG_WRITER = "SegmentedRaftLogWorker";
+    private static final String CACHE_EVICTION = "-cacheEviction";
+    private static final Duration EVICTION_TIMEOUT = Duration.ofSeconds(10);
 
     private final int nodeId;
     private final ThreadGroup threads;
@@ -58,8 +61,9 @@ final class RatisThreads {
         var closer = new Thread(
                 () -> {
                     try {
+                        stopCacheEviction();
                         current.close();
-                    } catch (IOException e) {
+                    } catch (IOException | InterruptedException e) {
                         LOG.warn("closing the metadata quorum failed", e);
                     }
                 },
@@ -76,6 +80,18 @@ final class RatisThreads {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Ratis' close joins this thread while it holds the log's lock. If an eviction waits for that lock, they deadlock.
+    private void stopCacheEviction() throws InterruptedException {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (isOurs(thread) && thread.getName().contains(CACHE_EVICTION)) {
+                thread.interrupt();
+                if (!thread.join(EVICTION_TIMEOUT)) {
+                    LOG.warn("the cache eviction of the metadata log did not stop within {}", EVICTION_TIMEOUT);
+                }
+            }
         }
     }
 

@@ -26,6 +26,7 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -38,14 +39,18 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.ratis.protocol.ClientId;
@@ -53,7 +58,9 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -778,6 +785,41 @@ class RatisQuorumTest {
         assertThat(leader.quorum.state().leading()).isFalse();
         Member next = awaitLeader(members.subList(1, 3));
         next.append(next.awaitReady(), config("after", "value"));
+    }
+
+    /// As after a handover: the new leader's first entry rolls the segment, which starts an eviction.
+    @Test
+    void aVoterClosesWhileItsLogCacheIsEvicted() throws Exception {
+        Member voter = startPatientVoters(1).getFirst();
+        voter.awaitReady();
+        var server = voter.quorum.server();
+        var log = server.getDivision(server.getGroupIds().iterator().next()).getRaftLog();
+        var lock = (ReentrantReadWriteLock) field(RaftLogBase.class, "lock").get(log);
+        var eviction = (AwaitToRun) field(log.getClass(), "cacheEviction").get(log);
+        var evictor = (Thread) Objects.requireNonNull(
+                ((AtomicReference<?>) field(AwaitToRun.class, "daemon").get(eviction)).get());
+        Object cache = field(log.getClass(), "cache").get(log);
+        field(cache.getClass(), "maxCachedSegments").set(cache, -1);
+
+        CompletableFuture<?> closed;
+        lock.readLock().lock();
+        try {
+            closed = CompletableFuture.runAsync(
+                    voter.quorum::close, Thread.ofPlatform().daemon()::start);
+            Await.until("the close to wait for the log", lock::hasQueuedThreads);
+            eviction.signal();
+            Await.until("the eviction to wait or end", () -> lock.hasQueuedThread(evictor) || !evictor.isAlive());
+        } finally {
+            lock.readLock().unlock();
+        }
+
+        assertThat(closed).succeedsWithin(Duration.ofSeconds(WAIT_SECONDS));
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     @Test

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeHandle {
 
     private static final long STOP_SECONDS = 60;
+    private static final int THREAD_DUMP_SECONDS = 5;
+    private static final int THREAD_DUMP_LINES = 1000;
 
     private final Subject subject;
     private final Path log;
@@ -168,9 +170,12 @@ public final class NodeHandle {
     private void awaitEnd(Process running) {
         try {
             if (!running.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                // The JVM prints a thread dump.
+                signal("QUIT");
+                running.waitFor(THREAD_DUMP_SECONDS, TimeUnit.SECONDS);
                 running.destroyForcibly().waitFor();
                 throw new AssertionError("Node " + id() + " did not end within " + STOP_SECONDS + " s; it said:\n"
-                        + String.join("\n", lastWords(30)));
+                        + String.join("\n", lastWords(THREAD_DUMP_LINES)));
             }
         } catch (InterruptedException e) {
             running.destroyForcibly();
