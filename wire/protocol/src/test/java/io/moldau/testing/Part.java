@@ -29,10 +29,14 @@ public enum Part {
     CLIENTS,
     /// The launcher, commands, console and metrics
     OPERATIONS,
-    /// The same requests and tools against Apache Kafka
+    /// The same requests against Apache Kafka
     PARITY,
-    /// Consumer, share and streams groups, and work queues
+    /// Apache Kafka's command-line tools against Moldau, and the reverse
+    KAFKA_TOOLS,
+    /// Consumer, share and streams groups
     GROUPS,
+    /// Work queues
+    QUEUES,
     /// Lost replicas and metadata, and quorum recovery
     SAFETY,
     /// Lost, stalled, moved and added voters

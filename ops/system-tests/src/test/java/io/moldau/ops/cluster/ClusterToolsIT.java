@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// a tool can do so, through controllers.
 ///
 /// `-Dmoldau.chaos.subject=reference` asks the reference the same.
-@RunsIn(Part.PARITY)
+@RunsIn(Part.KAFKA_TOOLS)
 class ClusterToolsIT {
 
     private static final String TOOLS = "org.apache.kafka.tools.";

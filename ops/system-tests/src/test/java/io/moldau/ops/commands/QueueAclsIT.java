@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The queue commands name the permission that a principal lacks, and change nothing without it.
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.CI, Part.QUEUES})
 class QueueAclsIT {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

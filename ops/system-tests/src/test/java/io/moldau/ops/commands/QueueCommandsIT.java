@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Delayed jobs, share consumers and redrive, through the commands.
-@RunsIn({Part.VERIFY, Part.GROUPS})
+@RunsIn({Part.VERIFY, Part.QUEUES})
 class QueueCommandsIT {
 
     private static TestNode node;

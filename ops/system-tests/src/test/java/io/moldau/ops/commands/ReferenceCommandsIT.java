@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Long form only: `CommandJsonTest` runs the same commands against a node of ours.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@RunsIn(Part.PARITY)
+@RunsIn(Part.KAFKA_TOOLS)
 class ReferenceCommandsIT {
 
     private ReferenceNode node;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command, the console and the metrics agree on the records of a work queue whose partitions have three leaders.
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.CI, Part.QUEUES})
 class QueueStatusIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";

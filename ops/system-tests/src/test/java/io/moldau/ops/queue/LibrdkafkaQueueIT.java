@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Delay, back-off, expiry, filters and dead letters on one node, with librdkafka's share consumer.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
-@RunsIn(Part.GROUPS)
+@RunsIn(Part.QUEUES)
 class LibrdkafkaQueueIT {
 
     private static final long HOUR_MS = 3_600_000;

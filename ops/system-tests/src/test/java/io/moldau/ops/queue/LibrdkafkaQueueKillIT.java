@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Work queues with librdkafka's share consumer, while a leader or the members are killed.
 @Timeout(600)
-@RunsIn(Part.GROUPS)
+@RunsIn(Part.QUEUES)
 class LibrdkafkaQueueKillIT {
 
     private static final int DELAYED = Integer.getInteger("moldau.queue.delayed", 100_000);

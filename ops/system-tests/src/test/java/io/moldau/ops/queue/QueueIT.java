@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Delay, back-off, expiry, filters and key order on one node. Only the long form asserts time goals.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.CI, Part.QUEUES})
 class QueueIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("moldau.queue.patience", 60));

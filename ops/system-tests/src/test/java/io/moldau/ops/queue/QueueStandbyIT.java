@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The standby of a work queue, on three nodes whose memory share holds the due times of one large queue but not two.
 @Timeout(240)
-@RunsIn({Part.CI, Part.GROUPS})
+@RunsIn({Part.CI, Part.QUEUES})
 class QueueStandbyIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Long form only: the parity gate runs these tools too, but for VerifiableProducer.
 @ExtendWith(SharedNode.class)
-@RunsIn(Part.PARITY)
+@RunsIn(Part.KAFKA_TOOLS)
 class CommandLineToolsIT {
 
     private static final String RUN =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// print the same, but for the wording of refusals.
 ///
 /// Long form only: the parity gate compares this tool with fewer options.
-@RunsIn(Part.PARITY)
+@RunsIn(Part.KAFKA_TOOLS)
 class ConsumerGroupCommandIT {
 
     private static final List<String> SETTINGS = List.of(

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The reference's dump tool reads every file that a node leaves behind, and finds nothing wrong with it.
-@RunsIn({Part.CI, Part.PARITY})
+@RunsIn({Part.CI, Part.KAFKA_TOOLS})
 class DumpLogSegmentsIT {
 
     private static final String DUMP = "org.apache.kafka.tools.DumpLogSegments";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Both nodes use the same paths, one after the other: the tools print directories in the order of their hashes.
 ///
 /// Long form only: the parity gate compares these tools with fewer options.
-@RunsIn(Part.PARITY)
+@RunsIn(Part.KAFKA_TOOLS)
 class LogDirToolsIT {
 
     private static final String TOPICS = "TopicCommand";
