@@ -1,6 +1,7 @@
 package io.moldau.broker.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.common.MoldauVersion;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.store.ObjectFormat;
@@ -34,7 +35,11 @@ public record BackupStore(ObjectStore objects) {
     public static final String DATA = "data/";
     public static final String PAGE_SUFFIX = ".page";
 
-    private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 1, 32 << 20);
+    private static final ObjectFormat CUT_BELOW_LEVEL_5 = new ObjectFormat("cut", 0x4D42_4354, 1, 32 << 20);
+
+    /// The body is the same. The version keeps group members in Kafka's encoding from releases that cannot load them.
+    private static final ObjectFormat CUT = new ObjectFormat("cut", 0x4D42_4354, 2, 32 << 20);
+
     private static final ObjectFormat PAGE = new ObjectFormat("page of pieces", 0x4D42_5047, 1, 1 << 20);
 
     /// All cuts, by source and newest first.
@@ -96,8 +101,36 @@ public record BackupStore(ObjectStore objects) {
         return parse(CUT, area + name.path(), SavedCut.parser());
     }
 
+    /// A cut for a restore into a cluster of that level, which may still be rolled back to a release of that level.
+    public SavedCut readForRestore(CutName name, MoldauVersion level) throws StoreException {
+        try {
+            return parse(cutFormat(level), CUTS + name.path(), SavedCut.parser());
+        } catch (StoreException e) {
+            if (e.kind() != Kind.NEWER_FORMAT) {
+                throw e;
+            }
+            // Fails if this release does not know the version either.
+            read(name);
+            throw new StoreException(
+                    Kind.NEWER_FORMAT,
+                    "The cut of " + Instant.ofEpochMilli(name.timeMs()) + " needs level 5 of moldau.version, and this"
+                            + " cluster has level " + level.level()
+                            + ". Run 'moldau upgrade finalize' and restore again.");
+        }
+    }
+
+    /// Writes the version that every release with backups reads.
     public void write(String area, CutName name, SavedCut cut) throws StoreException {
-        CUT.put(objects, area + name.path(), cut.toByteArray());
+        write(area, name, cut, MoldauVersion.LEVEL_3);
+    }
+
+    /// @param level of the cluster whose records the cut has
+    public void write(String area, CutName name, SavedCut cut, MoldauVersion level) throws StoreException {
+        cutFormat(level).put(objects, area + name.path(), cut.toByteArray());
+    }
+
+    private static ObjectFormat cutFormat(MoldauVersion level) {
+        return level.isAtLeast(MoldauVersion.LEVEL_5) ? CUT : CUT_BELOW_LEVEL_5;
     }
 
     public boolean exists(String area, CutName name) throws StoreException {

@@ -5,6 +5,7 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.peer.BrokerLinks;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.MoldauVersion;
 import io.moldau.common.memory.MemoryShare;
 import io.moldau.common.memory.MemoryUse;
 import io.moldau.metadata.controller.op.BackupCalls;
@@ -35,6 +36,10 @@ public record BackupContext(
 
     MemoryShare memory() {
         return node.platform().memory().share(MemoryUse.BACKUP);
+    }
+
+    MoldauVersion level() {
+        return node.image().features().moldauVersion();
     }
 
     long nowMs() {

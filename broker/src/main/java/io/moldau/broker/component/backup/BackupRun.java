@@ -321,7 +321,8 @@ public final class BackupRun {
         }
         var name = new CutName(source(), nameMs, checkpoint.run());
         requireCheckpoint();
-        context.store().write(BackupStore.CUTS, name, saved.build());
+        // The current level, because it can rise between the cut's image and its offsets.
+        context.store().write(BackupStore.CUTS, name, saved.build(), context.level());
         if (!context.store().exists(BackupStore.RUNNING, checkpoint)) {
             context.store().delete(BackupStore.CUTS, name);
             requireCheckpoint();

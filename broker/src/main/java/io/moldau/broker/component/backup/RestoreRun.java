@@ -38,7 +38,7 @@ public record RestoreRun(BackupContext context, RestoreRecord state) {
         if (state.getPhase() == RestoreRecord.Phase.REQUESTED) {
             CutName name =
                     store.find(state.getWanted().getCluster(), state.getWanted().getAtMs());
-            SavedCut found = store.read(name);
+            SavedCut found = store.readForRestore(name, context.level());
             Set<String> unknown = new TreeSet<>(state.getWanted().getExcludedTopicsList());
             found.getTopicsList().forEach(topic -> unknown.remove(topic.getName()));
             if (!unknown.isEmpty()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.ops.chaos.cluster.AdminPages;
 import io.moldau.ops.chaos.cluster.ClusterProcesses;
+import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
@@ -39,6 +40,34 @@ class OldBackupIT {
                     .doesNotContain("does not accept");
             StoredContent.verify(cluster);
             assertThat(cluster.node(1).output()).doesNotContain(" ERROR ");
+        }
+    }
+
+    /// At level 4 the cluster can be rolled back to a release that cannot load the group members of level 5.
+    @Test
+    @RunsIn({Part.CI, Part.UPGRADE})
+    void aBackupOfLevelFiveIsRestoredOnlyAtLevelFive() throws Exception {
+        try (var source = StoredNode.KILLED.prepare(folder.resolve("source"))) {
+            start(source);
+            StoredContent.write(source);
+            Ran.command("backup", "create", "-b", source.bootstrap()).succeeded();
+        }
+        try (var target = StoredNode.KILLED.prepare(folder.resolve("target"))) {
+            var node = target.node(1);
+            node.useLauncher(PreviousRelease.launcher("62373bb4"));
+            start(target);
+            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap()).output())
+                    .contains("format version 2", "Nothing was changed");
+
+            node.stop();
+            node.useLauncher(NodeProcess.launcher());
+            start(target);
+            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap()).output())
+                    .contains("needs level 5", "moldau upgrade finalize", "Nothing was changed");
+
+            Ran.command("upgrade", "finalize", "-b", target.bootstrap()).succeeded();
+            Ran.command("backup", "restore", "-b", target.bootstrap()).succeeded();
+            StoredContent.verify(target);
         }
     }
 
