@@ -70,6 +70,7 @@ public final class Cleaning {
     private final RecordScanner reader;
     private final RecordKey key = new RecordKey();
     private boolean unreadableReported;
+    private long previousBatchOffset = -1;
 
     private boolean ended;
     private long unpaced;
@@ -293,6 +294,7 @@ public final class Cleaning {
             // Something has to say where the segment ends: recovery takes a gap for a loss.
             boolean last = position + size == lastBatchEnds;
             boolean keepsHeader = last || beginsEpoch(batch);
+            previousBatchOffset = batch.baseOffset();
             var payload = workspace.scan.payload();
             BatchFilter.Outcome outcome;
             if (batch.isControl()) {
@@ -327,9 +329,11 @@ public final class Cleaning {
         /// Followers and recovery derive the leader epochs from the batches. As a leader, a replica with a missing
         /// epoch would have followers truncate committed records, and one with a late start would let them keep
         /// divergent records. No epoch ends where the log starts.
+        ///
+        /// Kafka and earlier releases compact an epoch's first batch away, so the first that is left counts.
         private boolean beginsEpoch(RecordBatch batch) {
-            return batch.baseOffset() > view.localLogStartOffset()
-                    && batch.baseOffset() == view.leaderEpochs().startOffsetOf(batch.partitionLeaderEpoch());
+            long start = view.leaderEpochs().startOffsetOf(batch.partitionLeaderEpoch());
+            return start > view.localLogStartOffset() && start > previousBatchOffset;
         }
 
         private void indexKeptAborts() throws IOException {

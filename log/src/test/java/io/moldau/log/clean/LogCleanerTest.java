@@ -179,6 +179,29 @@ class LogCleanerTest {
     }
 
     @Test
+    void anEpochWhoseFirstBatchIsGoneKeepsTheNextOne() {
+        write("a", "1");
+        // As Kafka leaves a log: epoch 4 starts at offset 1, and its first remaining batch is at 2.
+        log().beginEpoch(4);
+        int[] epochs = {4, 4, 5};
+        for (int i = 0; i < epochs.length; i++) {
+            var batch = new BatchBuilder()
+                    .append(time.milliseconds(), bytes("b"), bytes("v"))
+                    .build();
+            batch.putLong(0, 2 + i).putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs[i]);
+            log().appendAsFollower(batch);
+        }
+        assertThat(log().leaderEpochs().startOffsetOf(4)).isEqualTo(1);
+
+        assertThat(clean()).isTrue();
+
+        assertThat(contents()).containsExactly("0:a=1", "4:b=v");
+        assertThat(LogFixture.batches(log()))
+                .extracting(RecordBatch::baseOffset)
+                .containsExactly(0L, 2L, 4L);
+    }
+
+    @Test
     void aTombstoneStaysForTheTimeItIsGiven() {
         write("a", "1");
         write("a", null);
