@@ -34,6 +34,7 @@ import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
@@ -321,6 +322,7 @@ class ProducerRulesParityTest {
                             AppendOrigin.TRANSACTION_MARKER,
                             TransactionTerms.ofMarker(version),
                             time.milliseconds());
+            var pending = theirs.producerStateManager().verificationStateEntry(producer);
             String told;
             try {
                 var info = theirs.appendAsLeader(
@@ -335,6 +337,20 @@ class ProducerRulesParityTest {
                 told = Errors.forException(refused).name();
             }
             same(outcome, told);
+            if (pending != null && pending.supportsEpochBump() && epoch < pending.epoch()) {
+                keepVerification(producer, pending);
+            }
+        }
+
+        /// A marker of an earlier epoch ends the reference's verification, but not ours: an undeleted topic gets the
+        /// markers that it missed while the producer's next transaction begins.
+        private void keepVerification(long producer, VerificationStateEntry ended) {
+            var guard = theirs.producerStateManager()
+                    .maybeCreateVerificationStateEntry(producer, ended.lowestSequence(), ended.epoch(), true)
+                    .verificationGuard();
+            asked.replaceAll(it -> it.theirs().equals(ended.verificationGuard())
+                    ? new Asked(it.batch(), it.terms(), it.ours(), guard)
+                    : it);
         }
 
         private void truncate() {
