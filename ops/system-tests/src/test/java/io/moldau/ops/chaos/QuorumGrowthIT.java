@@ -78,12 +78,14 @@ class QuorumGrowthIT {
         node.start();
         cluster.await("node " + node.id() + " to follow the quorum", JOIN, () -> directory(cluster, node.id()) != null);
         cluster.await("node " + node.id() + " to be a voter", JOIN, () -> {
-            if (!voters(cluster).contains(node.id())) {
+            // A request that timed out can still succeed at any moment, and a voter is no observer.
+            var directory = directory(cluster, node.id());
+            if (directory != null && !voters(cluster).contains(node.id())) {
                 var endpoint = new RaftVoterEndpoint(
                         "CONTROLLER", "127.0.0.1", node.plan().controllerPort());
                 cluster.view()
                         .admin()
-                        .addRaftVoter(node.id(), directory(cluster, node.id()), Set.of(endpoint))
+                        .addRaftVoter(node.id(), directory, Set.of(endpoint))
                         .all()
                         .get(30, TimeUnit.SECONDS);
             }
