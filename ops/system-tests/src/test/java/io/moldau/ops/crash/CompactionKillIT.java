@@ -215,7 +215,8 @@ class CompactionKillIT {
         if (value == null) {
             map.remove(key);
         } else {
-            map.put(key, value);
+            // Two maps of a million padded values do not fit the test's heap.
+            map.put(key, value.replace(Load.PADDING, "<padding>"));
         }
     }
 
