@@ -46,6 +46,7 @@ class DiskFaultsIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String METADATA = "__cluster_metadata";
+    private static final String METADATA_LOG = "current/log_inprogress_";
     private static final String DIRECTORY = "data-2/";
     private static final String ALL = "/data-";
 
@@ -102,10 +103,7 @@ class DiskFaultsIT {
         int count = random.nextInt(2);
         return switch (random.nextInt(6)) {
             case 0 -> new Case(Expected.ENDS, List.of(new Rule(Call.FORCE, EIO, skip, 0, ALL)));
-            case 1 ->
-                new Case(
-                        Expected.ENDS,
-                        List.of(new Rule(random.nextBoolean() ? Call.WRITE : Call.FORCE, outcome, 0, count, METADATA)));
+            case 1 -> metadataFault(random, outcome, count);
             case 2 ->
                 new Case(
                         outcome == EIO ? Expected.OFFLINE : Expected.SERVED,
@@ -119,6 +117,15 @@ class DiskFaultsIT {
                                 : Expected.SERVED,
                         List.of(new Rule(call, outcome, skip % 3, count, DIRECTORY)));
         };
+    }
+
+    /// A full disk ends the process only if it hits the log: the commit mark and snapshots are tried again.
+    private static Case metadataFault(Random random, Outcome outcome, int count) {
+        var call = random.nextBoolean() ? Call.WRITE : Call.FORCE;
+        String path = outcome == EIO || random.nextBoolean() ? METADATA : METADATA_LOG;
+        return new Case(
+                outcome == EIO || path.equals(METADATA_LOG) ? Expected.ENDS : Expected.SERVED,
+                List.of(new Rule(call, outcome, 0, count, path)));
     }
 
     private void run(List<Case> cases) throws Exception {
