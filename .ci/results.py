@@ -1,5 +1,6 @@
 """Prints the results of the parts in the given folders, and exits with 1 unless all passed."""
 
+import os
 import sys
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -9,8 +10,12 @@ from xml.etree import ElementTree
 UNFILTERED = "io.moldau.wire.generator."
 FAILURE_TAGS = ("failure", "error", "flakyFailure", "flakyError")
 DETAIL_LINES = 8
-# The short forms also run without root or containers. The suites judge their skipped tests by a list.
-MAY_SKIP = ("verify", "ci", "kafka-suite", "librdkafka-suite")
+# The suites judge their skipped tests by a list.
+SUITES = ("kafka-suite", "librdkafka-suite")
+# Outside CI these also run without root or containers.
+SHORT_FORMS = ("verify", "ci")
+# In CI they may skip only for what no installation can supply: a page cache and glibc's translations.
+MACHINE_LIMITS = (".ColdReadsTest#", ".ReadAheadTest#", ".TranslatedErrorsTest#")
 
 
 @dataclass
@@ -27,9 +32,14 @@ class Part:
             return "FAILED"
         if self.passed == 0 and self.name != "lint":
             return "NO TEST RAN"
-        if self.skipped and self.name not in MAY_SKIP:
+        if not all(self.may_skip(test) for test in self.skipped):
             return "INCOMPLETE"
         return "passed"
+
+    def may_skip(self, test: str) -> bool:
+        if self.name in SHORT_FORMS:
+            return os.environ.get("CI") != "true" or any(limit in test for limit in MACHINE_LIMITS)
+        return self.name in SUITES
 
     def add(self, case: ElementTree.Element) -> None:
         name = f"{case.get('classname')}#{case.get('name')}"
