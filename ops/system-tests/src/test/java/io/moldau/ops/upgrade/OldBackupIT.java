@@ -56,13 +56,15 @@ class OldBackupIT {
             var node = target.node(1);
             node.useLauncher(PreviousRelease.launcher("62373bb4"));
             start(target);
-            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap()).output())
+            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap())
+                            .output())
                     .contains("format version 2", "Nothing was changed");
 
             node.stop();
             node.useLauncher(NodeProcess.launcher());
             start(target);
-            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap()).output())
+            assertThat(Ran.command("backup", "restore", "-b", target.bootstrap())
+                            .output())
                     .contains("needs level 5", "moldau upgrade finalize", "Nothing was changed");
 
             Ran.command("upgrade", "finalize", "-b", target.bootstrap()).succeeded();
