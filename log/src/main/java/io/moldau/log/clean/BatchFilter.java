@@ -128,13 +128,30 @@ final class BatchFilter {
             return KEEP;
         }
         if (horizonIsOver(batch) || batch.recordCount() == 0) {
-            return withoutRecords(batch, keepsHeader);
+            return expiredMarker(batch, keepsHeader);
         }
         if (batch.hasDeleteHorizon()) {
             return KEEP;
         }
         retained.set(0, batch.recordCount());
         return new Outcome.Filter(horizon(batch, true));
+    }
+
+    /// A marker is never emptied: kafka-python with `read_committed` cannot get past an empty control batch. One that
+    /// Kafka or an earlier release emptied becomes an empty data batch if only its offset and epoch are needed.
+    private Outcome expiredMarker(RecordBatch batch, boolean keepsHeader) {
+        if (isLastOfProducer(batch)) {
+            return KEEP;
+        }
+        if (!keepsHeader) {
+            return DROP;
+        }
+        if (batch.recordCount() > 0) {
+            return KEEP;
+        }
+        var header =
+                new BatchBuilder().baseOffset(batch.baseOffset()).partitionLeaderEpoch(batch.partitionLeaderEpoch());
+        return new Outcome.Rewrite(emptied(header, batch, RecordBatch.NO_TIMESTAMP));
     }
 
     private boolean horizonIsOver(RecordBatch batch) {
@@ -162,13 +179,12 @@ final class BatchFilter {
         }
         // Without a time, unless it tells when a producer was active: no look-up by time shall end at it.
         long timestamp = lastOfProducer ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP;
-        return new Outcome.Rewrite(emptied(batch, timestamp));
+        return new Outcome.Rewrite(emptied(BatchBuilder.like(batch), batch, timestamp));
     }
 
     /// The header alone: what follows from it about offsets and producers stays true.
-    private static ByteBuffer emptied(RecordBatch batch, long maxTimestamp) {
-        var header = BatchBuilder.like(batch)
-                .compression(Compression.NONE)
+    private static ByteBuffer emptied(BatchBuilder builder, RecordBatch batch, long maxTimestamp) {
+        var header = builder.compression(Compression.NONE)
                 .lastOffset(batch.lastOffset())
                 .build();
         RecordBatch.at(header).setMaxTimestampAndType(maxTimestamp, batch.timestampType());

@@ -1,6 +1,7 @@
 package io.moldau.log.clean;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
@@ -188,8 +189,7 @@ class LogCleanerTest {
             var batch = new BatchBuilder()
                     .append(time.milliseconds(), bytes("b"), bytes("v"))
                     .build();
-            batch.putLong(0, 2 + i).putInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, epochs[i]);
-            log().appendAsFollower(batch);
+            appendAt(2 + i, epochs[i], batch);
         }
         assertThat(log().leaderEpochs().startOffsetOf(4)).isEqualTo(1);
 
@@ -199,6 +199,40 @@ class LogCleanerTest {
         assertThat(LogFixture.batches(log()))
                 .extracting(RecordBatch::baseOffset)
                 .containsExactly(0L, 2L, 4L);
+    }
+
+    @Test
+    void aMarkerThatBeginsAnEpochIsNeverAnEmptyControlBatch() {
+        write("a", "1");
+        var whole = ControlRecord.endTransactionBatch(
+                7, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(true, 5));
+        var emptiedByKafka =
+                BatchBuilder.like(RecordBatch.at(whole)).lastOffset(0).build();
+        appendAt(1, 4, whole);
+        appendAt(2, 5, emptiedByKafka);
+        // So that neither is the last trace of its producer.
+        var later = new BatchBuilder().producer(7, (short) 0, 0).append(time.milliseconds(), bytes("b"), bytes("2"));
+        appendAt(3, 5, later.build());
+        assertThat(clean()).isTrue();
+        time.advanceMillis(1_000);
+        var last = new BatchBuilder().append(time.milliseconds(), bytes("c"), bytes("3"));
+        appendAt(4, 5, last.build());
+
+        assertThat(clean()).isTrue();
+
+        assertThat(LogFixture.batches(log()).subList(1, 3))
+                .extracting(
+                        RecordBatch::baseOffset,
+                        RecordBatch::partitionLeaderEpoch,
+                        RecordBatch::isControl,
+                        RecordBatch::recordCount)
+                .containsExactly(tuple(1L, 4, true, 1), tuple(2L, 5, false, 0));
+    }
+
+    private void appendAt(long offset, int leaderEpoch, ByteBuffer batch) {
+        RecordBatch.at(batch).setBaseOffset(offset);
+        RecordBatch.at(batch).setPartitionLeaderEpoch(leaderEpoch);
+        log().appendAsFollower(batch);
     }
 
     @Test
