@@ -48,7 +48,8 @@ final class LogReader {
     /// @param upToOffset exclusive: the high watermark or the last stable offset for a consumer
     /// @param atLeastOneBatch whether the first batch is returned whole even if it is larger than `maxBytes`;
     ///     else nothing is returned then
-    ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
+    /// @param skipsEmpty whether batches without records are left out at the beginning, unless they reach the end
+    ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch, boolean skipsEmpty) {
         while (true) {
             var current = content.opened();
             var view = current.view();
@@ -61,7 +62,7 @@ final class LogReader {
             }
             home.checkOnline();
             try {
-                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch);
+                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty);
                 if (slice != null) {
                     return new ReadOutcome.Slice(slice);
                 }
@@ -88,8 +89,10 @@ final class LogReader {
         return home.unlessOutOfDescriptors(e);
     }
 
-    private @Nullable LogSlice slice(LogState current, long offset, int maxBytes, long bound, boolean atLeastOneBatch)
+    private @Nullable LogSlice slice(
+            LogState current, long from, int maxBytes, long bound, boolean atLeastOneBatch, boolean skipsEmpty)
             throws IOException {
+        long offset = from;
         var segments = current.segments();
         var scratch = environment.scratch().get();
         for (int i = Math.max(current.floor(offset), 0); i < segments.length; i++) {
@@ -122,6 +125,12 @@ final class LogReader {
                 if (last ? bound < current.view().logEndOffset() : bound < segments[i + 1].baseOffset()) {
                     int boundary = segment.positionOf(bound, size, header);
                     end = boundary < 0 ? end : Math.min(end, boundary);
+                }
+                long afterEmpty = skipsEmpty ? header.offsetAfterEmptyBatches(start, end, maxBytes) : -1;
+                if (afterEmpty > offset && afterEmpty < bound) {
+                    offset = afterEmpty;
+                    i = current.floor(offset) - 1;
+                    continue;
                 }
                 int available = end - start;
                 int length = Math.min(available, Math.max(maxBytes, 0));

@@ -298,7 +298,12 @@ public final class PartitionLog implements ScrubbedLog {
     /// @param atLeastOneBatch whether the first batch is returned whole even if it is larger than `maxBytes`;
     ///     else nothing is returned then
     public ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
-        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch);
+        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false);
+    }
+
+    /// As [#read], but skips the empty batches that compaction left at the offset, unless they reach `upToOffset`.
+    public ReadOutcome readSkippingEmpty(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
+        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, true);
     }
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.

@@ -609,8 +609,29 @@ public final class Partition {
             int currentLeaderEpoch,
             int lastFetchedEpoch,
             boolean onlyFromLeader) {
+        return read(
+                offset, maxBytes, atLeastOne, isolation, currentLeaderEpoch, lastFetchedEpoch, onlyFromLeader, false);
+    }
+
+    /// @param skipsEmpty whether the batches begin after those that compaction has emptied
+    public PartitionRead read(
+            long offset,
+            int maxBytes,
+            boolean atLeastOne,
+            FetchIsolation isolation,
+            int currentLeaderEpoch,
+            int lastFetchedEpoch,
+            boolean onlyFromLeader,
+            boolean skipsEmpty) {
         return reads.read(
-                offset, maxBytes, atLeastOne, isolation, currentLeaderEpoch, lastFetchedEpoch, onlyFromLeader);
+                offset,
+                maxBytes,
+                atLeastOne,
+                isolation,
+                currentLeaderEpoch,
+                lastFetchedEpoch,
+                onlyFromLeader,
+                skipsEmpty);
     }
 
     /// NONE if this node leads and the asking side's leader epoch is this one or not given.

@@ -68,7 +68,8 @@ final class PartitionReads {
             FetchIsolation isolation,
             int currentLeaderEpoch,
             int lastFetchedEpoch,
-            boolean onlyFromLeader) {
+            boolean onlyFromLeader,
+            boolean skipsEmpty) {
         Role now = partition.role();
         Errors refused = checkReader(now, currentLeaderEpoch, onlyFromLeader);
         if (refused != Errors.NONE) {
@@ -76,7 +77,7 @@ final class PartitionReads {
         }
         try {
             PartitionRead parted = checkPosition(offset, lastFetchedEpoch, log.view());
-            return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation);
+            return parted != null ? parted : readHere(offset, maxBytes, atLeastOne, isolation, skipsEmpty);
         } catch (StorageException e) {
             partition.services.onStorageFailure().accept(e);
             return new PartitionRead.Failed(Errors.KAFKA_STORAGE_ERROR, now.leaderId(), now.leaderEpoch());
@@ -106,7 +107,7 @@ final class PartitionReads {
                 return parted;
             }
             if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
-                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+                return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
             }
             LeaderState state = ((Role.Leader) now).state();
             partition.isr.noteFollower(state, fetch);
@@ -126,7 +127,7 @@ final class PartitionReads {
                 .throttledLeaders()
                 .contains(partition.topicPartition().partition());
         if (!throttled) {
-            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
         }
         ReplicationThrottle throttle = partition.services.replication().leaderThrottle();
         if (!state.isInSync(fetch.brokerId()) && throttle.isExceeded()) {
@@ -140,7 +141,7 @@ final class PartitionReads {
                     RecordParts.EMPTY,
                     null);
         }
-        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END);
+        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
         if (read instanceof PartitionRead.Data data) {
             throttle.record(data.records().sizeInBytes());
         }
@@ -167,7 +168,8 @@ final class PartitionReads {
                 : null;
     }
 
-    private PartitionRead readHere(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
+    private PartitionRead readHere(
+            long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation, boolean skipsEmpty) {
         long committed = partition.highWatermark();
         LogView view = log.view();
         long stable = view.lastStableOffset(committed);
@@ -180,7 +182,7 @@ final class PartitionReads {
         if (offset >= upTo) {
             tail.wanted();
         } else {
-            records = readRecords(offset, maxBytes, upTo, atLeastOne);
+            records = readRecords(offset, maxBytes, upTo, atLeastOne, skipsEmpty);
             if (records == null) {
                 LogView later = log.view();
                 if (offset >= partition.logStartOffset() && offset < later.localLogStartOffset()) {
@@ -215,7 +217,8 @@ final class PartitionReads {
     }
 
     /// Null if the offset has just been deleted.
-    private @Nullable RecordBytes readRecords(long offset, int maxBytes, long upTo, boolean atLeastOne) {
+    private @Nullable RecordBytes readRecords(
+            long offset, int maxBytes, long upTo, boolean atLeastOne, boolean skipsEmpty) {
         // Compaction and repair rewrite closed segments only, so the cache can be trusted for the active one only.
         if (offset >= tailMarks.from() && offset >= log.view().activeSegmentBaseOffset()) {
             RecordParts cached = tail.read(offset, maxBytes, upTo, atLeastOne);
@@ -223,7 +226,10 @@ final class PartitionReads {
                 return cached;
             }
         }
-        return switch (log.read(offset, maxBytes, upTo, atLeastOne)) {
+        ReadOutcome outcome = skipsEmpty
+                ? log.readSkippingEmpty(offset, maxBytes, upTo, atLeastOne)
+                : log.read(offset, maxBytes, upTo, atLeastOne);
+        return switch (outcome) {
             case ReadOutcome.Slice(LogSlice slice) -> slice;
             case ReadOutcome.OutOfRange ignored -> null;
         };

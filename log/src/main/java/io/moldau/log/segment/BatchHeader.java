@@ -60,6 +60,19 @@ public final class BatchHeader {
         }
     }
 
+    /// The offset after the batches without records that follow each other from `start` on; -1 if there is none.
+    ///
+    /// @param maxBytes the first batch counts, and those that begin within so many bytes
+    public long offsetAfterEmptyBatches(int start, int end, int maxBytes) throws IOException {
+        long next = -1;
+        int from = start;
+        while (from - start < Math.max(maxBytes, 1) && moveTo(from, end) && sizeInBytes() == RecordBatch.HEADER_SIZE) {
+            next = lastOffset() + 1;
+            from = nextPosition();
+        }
+        return next;
+    }
+
     public int position() {
         return position;
     }

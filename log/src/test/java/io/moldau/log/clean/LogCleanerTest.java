@@ -21,6 +21,7 @@ import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.DecompressionLimits;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -227,6 +228,28 @@ class LogCleanerTest {
                         RecordBatch::isControl,
                         RecordBatch::recordCount)
                 .containsExactly(tuple(1L, 4, true, 1), tuple(2L, 5, false, 0));
+    }
+
+    @Test
+    void emptyBatchesAreSkippedUnlessTheyReachTheEndOfTheRead() throws IOException {
+        write("a", "1");
+        write("b", "2");
+        assertThat(clean()).isTrue();
+        appendAt(2, 4, new BatchBuilder().lastOffset(0).build());
+        appendAt(3, 4, new BatchBuilder().append(0, bytes("c"), bytes("3")).build());
+
+        assertThat(firstOffsetSkippingEmpty(2, 4)).isEqualTo(3);
+        // Other clients advance their position by such a batch.
+        assertThat(firstOffsetSkippingEmpty(2, 3)).isEqualTo(2);
+    }
+
+    private long firstOffsetSkippingEmpty(long offset, long upTo) throws IOException {
+        var slice = ((ReadOutcome.Slice) log().readSkippingEmpty(offset, 1 << 20, upTo, true)).records();
+        try {
+            return slice.headerAt(0).baseOffset();
+        } finally {
+            slice.release();
+        }
     }
 
     private void appendAt(long offset, int leaderEpoch, ByteBuffer batch) {

@@ -58,7 +58,7 @@ final class PendingFetch implements Runnable {
     /// What the client asked for, apart from the partitions.
     ///
     /// @param full answer for every partition, not only for those that have something new
-    /// @param replicaId the follower that fetches, -1 for a client
+    /// @param replicaId the follower that fetches, negative for a client
     /// @param brokerEpoch of the follower's process, -1 if it does not say
     /// @param rack where the client is, empty if it does not say; null for a follower, and for a client
     ///     of a version that only reads from leaders (KIP-392)
@@ -74,6 +74,11 @@ final class PendingFetch implements Runnable {
 
         boolean isFollower() {
             return replicaId >= 0;
+        }
+
+        /// KafkaJS repeats a fetch forever if the response has only batches without records.
+        boolean skipsEmptyBatches() {
+            return replicaId != FetchHandler.DEBUGGING_REPLICA_ID;
         }
     }
 
@@ -448,7 +453,8 @@ final class PendingFetch implements Runnable {
                 terms.isolation(),
                 entry.currentLeaderEpoch,
                 entry.lastFetchedEpoch,
-                rack == null);
+                rack == null,
+                terms.skipsEmptyBatches());
     }
 
     /// Partitions that gave records go to the end (KIP-74). Only the first to give any may exceed the limits, so each

@@ -1,5 +1,6 @@
 package io.moldau.broker.component.backup;
 
+import io.moldau.broker.api.data.FetchHandler;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.common.ApiException;
@@ -115,6 +116,8 @@ final class PartitionCopy {
             return Steps.END;
         }
         var request = new FetchRequestData()
+                // Empty batches hold leader epochs and producers' sequences, and a plain consumer does not get all.
+                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchHandler.DEBUGGING_REPLICA_ID))
                 .setMaxWaitMs(500)
                 .setMinBytes(position < cut.getEndOffset() ? 1 : 0)
                 .setMaxBytes(FETCH_BYTES)

@@ -208,6 +208,40 @@ class FetchTest {
         return found;
     }
 
+    @Test
+    void aConsumerGetsMoreThanTheBatchesThatCompactionEmptied() {
+        produce(0, 10);
+        // At the end of one segment, and at the start of the next.
+        appendEmptyBatch(1);
+        appendEmptyBatch(2);
+        node.partition("t", 0).log().roll();
+        appendEmptyBatch(3);
+        produce(0, 1000);
+        node.partition("t", 0).log().roll();
+
+        for (int limit : new int[] {1, 500, 1 << 20}) {
+            assertThat(offsetsFrom(1, limit, -1)).containsExactly(4L);
+        }
+        assertThat(offsetsFrom(0, 1 << 20, -1)).containsExactly(0L, 1L, 2L);
+        assertThat(offsetsFrom(1, 1 << 20, FetchHandler.DEBUGGING_REPLICA_ID)).containsExactly(1L, 2L);
+    }
+
+    private void appendEmptyBatch(long offset) {
+        var partition = node.partition("t", 0);
+        partition
+                .log()
+                .appendAsFollower(new BatchBuilder()
+                        .baseOffset(offset)
+                        .partitionLeaderEpoch(partition.leaderEpoch())
+                        .lastOffset(offset)
+                        .build());
+    }
+
+    private List<Long> offsetsFrom(long offset, int limit, int replicaId) {
+        var request = fetch(0, -1, from(0, offset).setPartitionMaxBytes(limit)).setReplicaId(replicaId);
+        return offsets(byPartition(call(12, request)).firstEntry().getValue());
+    }
+
     static IntStream versions() {
         return IntStream.rangeClosed(4, 18);
     }
