@@ -63,6 +63,8 @@ public enum Part {
     EXACTLY_ONCE,
     /// Kills and power loss of a single node
     CRASH,
+    /// Kills of a single node during compaction
+    COMPACTION_KILLS,
     /// Power loss in a cluster, in 2 runs
     POWER_LOSS,
     /// I/O errors and corrupt files

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// dump tool finds the files sound.
 ///
 /// `-Dmoldau.long=true` kills a hundred times, and has more keys than the memory for them takes.
-@RunsIn(Part.CRASH)
+@RunsIn(Part.COMPACTION_KILLS)
 class CompactionKillIT {
 
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
