@@ -191,7 +191,7 @@ final class PartitionReads {
                                     Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
                                     partition.leaderId(),
                                     partition.leaderEpoch())
-                            : partition.tier().read(offset, maxBytes, atLeastOne, isolation);
+                            : partition.tier().read(offset, maxBytes, atLeastOne, isolation, skipsEmpty);
                 }
                 return new PartitionRead.OutOfRange(partition.logStartOffset(), later.logEndOffset());
             }

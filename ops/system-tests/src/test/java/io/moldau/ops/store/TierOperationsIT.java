@@ -6,12 +6,16 @@ import io.moldau.log.piece.Pieces;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.store.DirectoryStore;
+import io.moldau.ops.client.RawClient;
 import io.moldau.ops.node.NodeProcess;
 import io.moldau.ops.node.Ran;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import io.moldau.wire.message.FetchRequestData;
+import io.moldau.wire.message.FetchResponseData;
+import io.moldau.wire.protocol.ApiKey;
 import java.io.File;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -80,6 +84,7 @@ class TierOperationsIT {
                 "moldau.tier.delete.delay.ms=500",
                 "log.retention.check.interval.ms=1000",
                 "log.initial.task.delay.ms=0",
+                "log.cleaner.backoff.ms=200",
                 "offsets.topic.num.partitions=1",
                 "share.coordinator.state.topic.num.partitions=1");
         admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
@@ -342,6 +347,46 @@ class TierOperationsIT {
         }
         Await.until("a letter", SOON, () -> offset(dead, OffsetSpec.latest()) > 0);
         assertThat(TextClients.read(node.bootstrap(), dead, 0).getFirst()).contains(VALUE);
+    }
+
+    /// KafkaJS would repeat a fetch forever that returns only the empty batch at the end of a compacted segment.
+    @Test
+    void aFetchReadsPastTheEmptyEndOfAOnceCompactedSegment() throws Exception {
+        var log = new TopicPartition("once-compacted", 0);
+        var settings =
+                Map.of("cleanup.policy", "compact", "segment.bytes", "1048576", "min.cleanable.dirty.ratio", "0");
+        admin.createTopics(List.of(new NewTopic(log.topic(), 1, (short) 1).configs(settings)))
+                .all()
+                .get();
+        String large = "x".repeat(600_000);
+        try (var producer = TextClients.producer(node.bootstrap(), Map.of("batch.size", 1))) {
+            for (int segment = 0; segment < 3; segment++) {
+                producer.send(new ProducerRecord<>(log.topic(), "kept-" + segment, large));
+                producer.send(new ProducerRecord<>(log.topic(), "replaced", "value"));
+            }
+        }
+        Await.until(
+                "the compaction",
+                SOON,
+                () -> TextClients.read(node.bootstrap(), log, 0).size() == 5);
+        alter(log, "cleanup.policy", "delete");
+        alter(log, "local.retention.bytes", "1");
+        alter(log, "remote.storage.enable", "true");
+        awaitOffset(log, OffsetSpec.earliestLocal(), 4);
+
+        var from = new FetchRequestData.FetchPartition().setFetchOffset(1).setPartitionMaxBytes(1 << 20);
+        var request = new FetchRequestData()
+                .setSessionEpoch(-1)
+                .setMinBytes(1)
+                .setMaxWaitMs(20_000)
+                .setTopics(List.of(
+                        new FetchRequestData.FetchTopic().setTopic(log.topic()).setPartitions(List.of(from))));
+        try (var client = new RawClient(URI.create("//" + node.bootstrap()).getPort())) {
+            var response = client.call(ApiKey.FETCH, (short) 12, request, FetchResponseData.class);
+            assertThat(response.responses().getFirst().partitions().getFirst().records())
+                    .isNotNull()
+                    .satisfies(records -> assertThat(records.sizeInBytes()).isGreaterThan(large.length()));
+        }
     }
 
     /// A partition whose closed segments are only in the store.
