@@ -98,6 +98,7 @@ class CompactionKillIT {
                     node = node.startAgain();
                     assertThat(start(node.bootstrap(), PLAIN)).isGreaterThanOrEqualTo(deletedUpTo);
                     load.await("more records after kill " + round, 1_000);
+                    load.awaitTransaction(node);
                 }
                 load.finish();
                 assertThat(load.failures).isEmpty();
@@ -337,6 +338,16 @@ class CompactionKillIT {
         private void await(String what, int count) {
             int wanted = acknowledged.get() + count;
             Await.until(what, Duration.ofSeconds(60), () -> acknowledged.get() >= wanted, failures::toString);
+        }
+
+        /// Otherwise several kills in quick succession could use up the time that the client allows for one commit.
+        private void awaitTransaction(NodeProcess node) {
+            int before = transactions.get();
+            Await.until(
+                    "a transaction to end",
+                    Duration.ofSeconds(60),
+                    () -> transactions.get() > before,
+                    () -> failures + "\n" + node.output());
         }
 
         private void finish() throws InterruptedException {
