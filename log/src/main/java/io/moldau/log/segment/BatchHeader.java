@@ -66,11 +66,17 @@ public final class BatchHeader {
     public long offsetAfterEmptyBatches(int start, int end, int maxBytes) throws IOException {
         long next = -1;
         int from = start;
-        while (from - start < Math.max(maxBytes, 1) && moveTo(from, end) && sizeInBytes() == RecordBatch.HEADER_SIZE) {
+        while (from - start < Math.max(maxBytes, 1) && moveTo(from, end) && isEmpty()) {
             next = lastOffset() + 1;
             from = nextPosition();
         }
         return next;
+    }
+
+    /// No client sees a skipped batch, so its checksum is verified here.
+    private boolean isEmpty() {
+        return sizeInBytes() == RecordBatch.HEADER_SIZE
+                && RecordBatch.at(chunk.slice(at, RecordBatch.HEADER_SIZE)).isCrcValid();
     }
 
     public int position() {

@@ -243,6 +243,23 @@ class LogCleanerTest {
         assertThat(firstOffsetSkippingEmpty(2, 3)).isEqualTo(2);
     }
 
+    @Test
+    void aCorruptEmptyBatchIsNotSkipped() throws IOException {
+        appendAt(0, 4, new BatchBuilder().lastOffset(0).build());
+        for (int offset = 1; offset < 4; offset++) {
+            appendAt(
+                    offset,
+                    4,
+                    new BatchBuilder().append(0, bytes("c"), bytes("3")).build());
+        }
+        // The batch now claims to end at offset 2.
+        storage.flipBit(
+                DIRECTORY.resolve(LogFixture.PARTITION.topicPartition() + "/00000000000000000000.log"),
+                (RecordBatch.LAST_OFFSET_DELTA_OFFSET + 3) * 8L + 1);
+
+        assertThat(firstOffsetSkippingEmpty(0, 4)).isZero();
+    }
+
     private long firstOffsetSkippingEmpty(long offset, long upTo) throws IOException {
         var slice = ((ReadOutcome.Slice) log().readSkippingEmpty(offset, 1 << 20, upTo, true)).records();
         try {
