@@ -36,6 +36,8 @@ final class PartitionReads {
 
     private final AppendMarks hotMarks;
 
+    private volatile @Nullable TierSkip tierSkip;
+
     PartitionReads(Partition partition) {
         this.partition = partition;
         this.log = partition.log();
@@ -191,7 +193,7 @@ final class PartitionReads {
                                     Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
                                     partition.leaderId(),
                                     partition.leaderEpoch())
-                            : partition.tier().read(offset, maxBytes, atLeastOne, isolation, skipsEmpty);
+                            : readTier(offset, maxBytes, upTo, atLeastOne, isolation, skipsEmpty);
                 }
                 return new PartitionRead.OutOfRange(partition.logStartOffset(), later.logEndOffset());
             }
@@ -201,6 +203,25 @@ final class PartitionReads {
             aborted = records.sizeInBytes() == 0 ? List.of() : abortedIn(records, offset, upTo);
         }
         return new PartitionRead.Data(committed, stable, partition.logStartOffset(), upTo, records, aborted);
+    }
+
+    /// A topic that was compacted before it was tiered has empty batches there too.
+    private PartitionRead readTier(
+            long offset, int maxBytes, long upTo, boolean atLeastOne, FetchIsolation isolation, boolean skipsEmpty) {
+        int epoch = partition.leaderEpoch();
+        TierSkip known = skipsEmpty ? tierSkip : null;
+        long from = known != null && known.applies(offset, upTo, epoch) ? known.next() : offset;
+        while (from < log.view().localLogStartOffset() || from == offset) {
+            PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation);
+            long next = skipsEmpty ? TierSkip.endIfAllEmpty(read.records()) : -1;
+            if (next <= from || next >= upTo) {
+                return read;
+            }
+            FileReads.release(read.records());
+            tierSkip = new TierSkip(offset, next, epoch);
+            from = next;
+        }
+        return readHere(from, maxBytes, atLeastOne, isolation, true);
     }
 
     private List<AbortedTransaction> abortedIn(RecordBytes records, long offset, long upTo) {

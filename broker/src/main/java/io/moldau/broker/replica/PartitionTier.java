@@ -8,8 +8,6 @@ import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.wire.record.RecordBatches;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -40,50 +38,23 @@ public record PartitionTier(Partition partition) {
     }
 
     /// A read below the local log start offset. It is empty while the records are downloaded.
-    ///
-    /// @param skipsEmpty whether to read on if all batches are empty, as in a topic that was once compacted
-    PartitionRead read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation, boolean skipsEmpty) {
+    PartitionRead.Data read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
         long committed = partition.highWatermark();
         LogView view = partition.log().view();
         long stable = view.lastStableOffset(committed);
         RemoteLog.Batches found = remote().read(partition, pointer(), offset, maxBytes, atLeastOne);
         boolean onlyCommitted = isolation == FetchIsolation.LAST_STABLE_OFFSET;
-        long upTo = onlyCommitted ? stable : committed;
-        while (skipsEmpty && found != null) {
-            long next = endIfAllEmpty(found.records().buffer());
-            if (next < 0 || next >= upTo) {
-                break;
-            }
-            found.records().release();
-            if (next >= view.localLogStartOffset()) {
-                return partition.read(next, maxBytes, atLeastOne, isolation, -1, -1, false, true);
-            }
-            found = remote().read(partition, pointer(), next, maxBytes, atLeastOne);
-        }
         List<AbortedTransaction> aborted = found == null ? List.of() : found.aborted();
         return new PartitionRead.Data(
                 committed,
                 stable,
                 partition.logStartOffset(),
-                upTo,
+                onlyCommitted ? stable : committed,
                 found == null
                         ? RecordParts.EMPTY
                         : new RecordParts(
                                 List.of(found.records()), found.records().sizeInBytes()),
                 onlyCommitted ? aborted : null);
-    }
-
-    /// The offset after the batches, or -1 if one of them has records.
-    private static long endIfAllEmpty(ByteBuffer batches) {
-        long next = -1;
-        var walk = new RecordBatches(batches.duplicate());
-        while (walk.tryNext() == RecordBatches.Step.BATCH) {
-            if (walk.batch().recordCount() > 0) {
-                return -1;
-            }
-            next = walk.batch().nextOffset();
-        }
-        return next;
     }
 
     /// Whether the follower must start again at the tier's end: it needs records that are only there, or its last epoch

@@ -353,15 +353,25 @@ class TierOperationsIT {
     @Test
     void aFetchReadsPastTheEmptyEndOfAOnceCompactedSegment() throws Exception {
         var log = new TopicPartition("once-compacted", 0);
-        var settings =
-                Map.of("cleanup.policy", "compact", "segment.bytes", "1048576", "min.cleanable.dirty.ratio", "0");
+        var settings = Map.of(
+                "cleanup.policy",
+                "compact",
+                "segment.bytes",
+                "7300000",
+                "max.message.bytes",
+                "7300000",
+                "min.cleanable.dirty.ratio",
+                "0");
         admin.createTopics(List.of(new NewTopic(log.topic(), 1, (short) 1).configs(settings)))
                 .all()
                 .get();
-        String large = "x".repeat(600_000);
-        try (var producer = TextClients.producer(node.bootstrap(), Map.of("batch.size", 1))) {
+        // Larger than the download cache, so that it evicts the piece before it.
+        String large = "x".repeat(7_000_000);
+        try (var producer =
+                TextClients.producer(node.bootstrap(), Map.of("batch.size", 1, "max.request.size", 7_300_000))) {
             for (int segment = 0; segment < 3; segment++) {
-                producer.send(new ProducerRecord<>(log.topic(), "kept-" + segment, large));
+                producer.send(new ProducerRecord<>(
+                        log.topic(), "kept-" + segment, segment == 1 ? large : "x".repeat(600_000)));
                 producer.send(new ProducerRecord<>(log.topic(), "replaced", "value"));
             }
         }
@@ -378,14 +388,16 @@ class TierOperationsIT {
         var request = new FetchRequestData()
                 .setSessionEpoch(-1)
                 .setMinBytes(1)
-                .setMaxWaitMs(20_000)
+                .setMaxWaitMs(500)
                 .setTopics(List.of(
                         new FetchRequestData.FetchTopic().setTopic(log.topic()).setPartitions(List.of(from))));
         try (var client = new RawClient(URI.create("//" + node.bootstrap()).getPort())) {
-            var response = client.call(ApiKey.FETCH, (short) 12, request, FetchResponseData.class);
-            assertThat(response.responses().getFirst().partitions().getFirst().records())
-                    .isNotNull()
-                    .satisfies(records -> assertThat(records.sizeInBytes()).isGreaterThan(large.length()));
+            Await.until("the batch after the empty one", SOON, () -> {
+                var response = client.call(ApiKey.FETCH, (short) 12, request, FetchResponseData.class);
+                var records =
+                        response.responses().getFirst().partitions().getFirst().records();
+                return records != null && records.sizeInBytes() > large.length();
+            });
         }
     }
 
