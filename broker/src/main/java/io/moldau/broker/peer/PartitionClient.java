@@ -44,6 +44,9 @@ public final class PartitionClient {
     /// For [#listOffsets]: the log start offset.
     public static final long EARLIEST = -2;
 
+    /// Kafka's replica id for a consumer that inspects a log. It also gets every batch that compaction has emptied.
+    public static final int DEBUGGING_REPLICA_ID = -2;
+
     /// The newest that names topics by their names.
     private static final short PRODUCE_VERSION = 12;
 
@@ -112,6 +115,8 @@ public final class PartitionClient {
     private CompletableFuture<FetchResult> fetchFrom(
             int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs) {
         var request = new FetchRequestData()
+                // A repair needs the empty batches too, which a plain consumer's fetch skips.
+                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(DEBUGGING_REPLICA_ID))
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(waitMs > 0 ? 1 : 0)
                 .setMaxBytes(maxBytes)

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.TestMetadata;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.wire.message.FetchRequestData;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.message.ListOffsetsResponseData;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.Message;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,23 @@ class PartitionClientTest {
         assertThat(client.produce(LEADERLESS, ByteBuffer.allocate(0)).join().error())
                 .isEqualTo(Errors.LEADER_NOT_AVAILABLE);
         assertThat(open).isEmpty();
+    }
+
+    @Test
+    void aFetchForARepairAsksForEmptyBatchesToo() {
+        var sent = new ArrayList<Message>();
+        var recording = new PartitionClient(
+                (_, _, request, _) -> {
+                    sent.add(request);
+                    return new CompletableFuture<>();
+                },
+                metadata.cache()::image,
+                1_000);
+
+        var _ = recording.fetchFrom(2, new TopicIdPartition(new Uuid(1, 2), AT_ONE), 5, 100);
+
+        assertThat(((FetchRequestData) sent.getFirst()).replicaState().replicaId())
+                .isEqualTo(-2);
     }
 
     @Test

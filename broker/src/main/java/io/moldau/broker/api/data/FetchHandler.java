@@ -22,9 +22,6 @@ import java.util.concurrent.Executor;
 /// Works out which session the request belongs to and what it changes there; [PendingFetch] does the rest.
 public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
-    /// Kafka's id for a consumer that inspects a log. It also gets every batch that compaction has emptied.
-    public static final int DEBUGGING_REPLICA_ID = -2;
-
     private static final short TOPIC_ID_VERSION = 13;
     private static final short REPLICA_STATE_VERSION = 15;
     private static final short RACK_VERSION = 11;

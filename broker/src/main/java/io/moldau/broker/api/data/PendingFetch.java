@@ -1,6 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.delayed.Deadlines.Deadline;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
 import io.moldau.broker.replica.Partition;
@@ -78,7 +79,7 @@ final class PendingFetch implements Runnable {
 
         /// KafkaJS repeats a fetch forever if the response has only batches without records.
         boolean skipsEmptyBatches() {
-            return replicaId != FetchHandler.DEBUGGING_REPLICA_ID;
+            return replicaId != PartitionClient.DEBUGGING_REPLICA_ID;
         }
     }
 

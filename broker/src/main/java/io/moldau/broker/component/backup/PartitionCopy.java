@@ -1,8 +1,8 @@
 package io.moldau.broker.component.backup;
 
-import io.moldau.broker.api.data.FetchHandler;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.piece.PieceIndex;
@@ -117,7 +117,7 @@ final class PartitionCopy {
         }
         var request = new FetchRequestData()
                 // Empty batches hold leader epochs and producers' sequences, and a plain consumer does not get all.
-                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(FetchHandler.DEBUGGING_REPLICA_ID))
+                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(PartitionClient.DEBUGGING_REPLICA_ID))
                 .setMaxWaitMs(500)
                 .setMinBytes(position < cut.getEndOffset() ? 1 : 0)
                 .setMaxBytes(FETCH_BYTES)

@@ -3,6 +3,7 @@ package io.moldau.broker.api.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.net.NetworkConfig;
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.request.RequestMetrics;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
@@ -223,7 +224,8 @@ class FetchTest {
             assertThat(offsetsFrom(1, limit, -1)).containsExactly(4L);
         }
         assertThat(offsetsFrom(0, 1 << 20, -1)).containsExactly(0L, 1L, 2L);
-        assertThat(offsetsFrom(1, 1 << 20, FetchHandler.DEBUGGING_REPLICA_ID)).containsExactly(1L, 2L);
+        assertThat(offsetsFrom(1, 1 << 20, PartitionClient.DEBUGGING_REPLICA_ID))
+                .containsExactly(1L, 2L);
     }
 
     private void appendEmptyBatch(long offset) {
