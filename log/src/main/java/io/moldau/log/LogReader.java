@@ -26,6 +26,9 @@ final class LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final int SPARE_ABORTS = 8;
 
+    /// A long run of empty batches is skipped in steps of at least this size, however small the fetch is.
+    private static final int SKIP_BYTES = 64 << 10;
+
     private final LogHome home;
     private final LogContent content;
     private final LogEpochs epochs;
@@ -93,6 +96,8 @@ final class LogReader {
             LogState current, long from, int maxBytes, long bound, boolean atLeastOneBatch, boolean skipsEmpty)
             throws IOException {
         long offset = from;
+        int checkedBytes = maxBytes;
+        boolean skips = skipsEmpty && (atLeastOneBatch || maxBytes > RecordBatch.HEADER_SIZE);
         var segments = current.segments();
         var scratch = environment.scratch().get();
         for (int i = Math.max(current.floor(offset), 0); i < segments.length; i++) {
@@ -114,8 +119,8 @@ final class LogReader {
                 var header = segment.headers(scratch);
                 int start = segment.positionOf(offset, size, header);
                 int end = size;
-                if (start < 0 || !isChecked(segment, header, start, offset, maxBytes, size)) {
-                    var admission = admit(current, i, offset, maxBytes);
+                if (start < 0 || !isChecked(segment, header, start, offset, checkedBytes, size)) {
+                    var admission = admit(current, i, offset, checkedBytes);
                     if (admission == null) {
                         continue;
                     }
@@ -126,9 +131,10 @@ final class LogReader {
                     int boundary = segment.positionOf(bound, size, header);
                     end = boundary < 0 ? end : Math.min(end, boundary);
                 }
-                long afterEmpty = skipsEmpty ? header.offsetAfterEmptyBatches(start, end, maxBytes) : -1;
+                long afterEmpty = skips ? header.offsetAfterEmptyBatches(start, end, checkedBytes) : -1;
                 if (afterEmpty > offset && afterEmpty < bound) {
                     offset = afterEmpty;
+                    checkedBytes = Math.max(maxBytes, SKIP_BYTES);
                     i = current.floor(offset) - 1;
                     continue;
                 }
