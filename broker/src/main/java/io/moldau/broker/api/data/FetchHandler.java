@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.quota.Allowance;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
@@ -15,6 +16,7 @@ import io.moldau.wire.message.FetchRequestData.FetchTopic;
 import io.moldau.wire.message.FetchRequestData.ForgottenTopic;
 import io.moldau.wire.message.FetchResponseData;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// Fetch, versions 4 to 18. From version 7 on in sessions (KIP-227), from 12 on with the reader's last epoch
 /// (KIP-595), from 13 on topics go by id, from 16 on a wrong broker names the right one (KIP-951).
@@ -145,9 +147,17 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     }
 
     private static int replicaId(RequestContext context, FetchRequestData request) {
-        return context.apiVersion() >= REPLICA_STATE_VERSION
+        int id = context.apiVersion() >= REPLICA_STATE_VERSION
                 ? request.replicaState().replicaId()
                 : request.replicaId();
+        return id < 0 && copiesLogs(context.clientId()) ? PartitionClient.DEBUGGING_REPLICA_ID : id;
+    }
+
+    /// Brokers of earlier releases fetch as plain consumers for backups and repairs, and need every batch.
+    private static boolean copiesLogs(@Nullable String clientId) {
+        return clientId != null
+                && clientId.startsWith("moldau-")
+                && (clientId.endsWith("-backup") || clientId.endsWith("-damage-repair"));
     }
 
     /// Under the session's monitor.

@@ -226,6 +226,11 @@ class FetchTest {
         assertThat(offsetsFrom(0, 1 << 20, -1)).containsExactly(0L, 1L, 2L);
         assertThat(offsetsFrom(1, 1 << 20, PartitionClient.DEBUGGING_REPLICA_ID))
                 .containsExactly(1L, 2L);
+        for (String earlierRelease : List.of("moldau-2-backup", "moldau-2-damage-repair")) {
+            client.close();
+            client = new RawClient(node.address(), earlierRelease);
+            assertThat(offsetsFrom(1, 1 << 20, -1)).containsExactly(1L, 2L);
+        }
     }
 
     private void appendEmptyBatch(long offset) {
