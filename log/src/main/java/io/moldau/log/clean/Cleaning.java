@@ -328,12 +328,12 @@ public final class Cleaning {
 
         /// Followers and recovery derive the leader epochs from the batches. As a leader, a replica with a missing
         /// epoch would have followers truncate committed records, and one with a late start would let them keep
-        /// divergent records. No epoch ends where the log starts.
+        /// divergent records. That also holds at the log start, where only epoch 0 has no predecessor.
         ///
         /// Kafka and earlier releases compact an epoch's first batch away, so the first that is left counts.
         private boolean beginsEpoch(RecordBatch batch) {
-            long start = view.leaderEpochs().startOffsetOf(batch.partitionLeaderEpoch());
-            return start > view.localLogStartOffset() && start > previousBatchOffset;
+            int epoch = batch.partitionLeaderEpoch();
+            return epoch > 0 && view.leaderEpochs().startOffsetOf(epoch) > previousBatchOffset;
         }
 
         private void indexKeptAborts() throws IOException {

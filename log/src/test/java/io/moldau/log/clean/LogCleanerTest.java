@@ -46,6 +46,9 @@ class LogCleanerTest {
             .fileDeleteDelayMs(0)
             .build();
 
+    /// Compaction keeps the first batch of every later epoch.
+    private static final int FIRST_EPOCH = 0;
+
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
     private final LogFixture fixture = new LogFixture(storage, DIRECTORY, time).config(COMPACT);
@@ -65,7 +68,11 @@ class LogCleanerTest {
     private void write(BatchBuilder builder, String key, @Nullable String value) {
         var batch = builder.append(time.milliseconds(), bytes(key), value == null ? null : bytes(value))
                 .build();
-        assertThat(fixture.append(batch)).isInstanceOf(AppendOutcome.Appended.class);
+        assertThat(append(batch)).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    private AppendOutcome append(ByteBuffer batch) {
+        return log().appendAsLeader(batch, FIRST_EPOCH, AppendOrigin.CLIENT, time.milliseconds());
     }
 
     private void end(long producerId, boolean commit) {
@@ -75,7 +82,7 @@ class LogCleanerTest {
                                 (short) 0,
                                 time.milliseconds(),
                                 new ControlRecord.EndTransaction(commit, 5)),
-                        LogFixture.EPOCH,
+                        FIRST_EPOCH,
                         AppendOrigin.TRANSACTION_MARKER,
                         time.milliseconds());
     }
@@ -178,6 +185,23 @@ class LogCleanerTest {
         assertThat(LogFixture.batches(replica))
                 .extracting(RecordBatch::baseOffset)
                 .containsExactly(0L, 1L, 3L, 4L, 5L, 6L);
+    }
+
+    @Test
+    void aReplicaKnowsThatAnEarlierEpochEndsAtTheLogStart() {
+        // The leader of epoch 0 failed before any of its records was replicated.
+        for (int offset = 0; offset < 3; offset++) {
+            appendAt(
+                    offset,
+                    1,
+                    new BatchBuilder().append(0, bytes("a"), bytes("v")).build());
+        }
+        assertThat(clean()).isTrue();
+
+        var replica = fixture.log(new TopicIdPartition(new Uuid(8, 9), new TopicPartition("replica", 0)));
+        replica.appendAsFollower(LogFixture.bytes(log(), 0, 3));
+
+        assertThat(replica.endOffsetForEpoch(0).offset()).isZero();
     }
 
     @Test
@@ -373,7 +397,7 @@ class LogCleanerTest {
     void keylessRecordsFromBeforeTheTopicWasCompactedGo() {
         fixture.config(LogConfig.DEFAULTS);
         log();
-        fixture.append(fixture.producerBatch(-1, -1, -1, 2));
+        append(fixture.producerBatch(-1, -1, -1, 2));
         fixture.config(COMPACT);
         log();
         write("a", "1");
@@ -401,7 +425,7 @@ class LogCleanerTest {
         var found = log().offsetForTimestamp(time.milliseconds() - 1, Long.MAX_VALUE);
         assertThat(found).isNotNull();
         assertThat(found.offset()).isEqualTo(1);
-        assertThat(log().endOffsetForEpoch(LogFixture.EPOCH).offset()).isEqualTo(2);
+        assertThat(log().endOffsetForEpoch(FIRST_EPOCH).offset()).isEqualTo(2);
         assertThat(storage.list(DIRECTORY.resolve("topic-0"))).noneMatch(name -> name.contains(".deleted"));
     }
 
@@ -416,7 +440,7 @@ class LogCleanerTest {
             var batch = new BatchBuilder()
                     .append(time.milliseconds(), bytes("k"), bytes("v"))
                     .build();
-            other.appendAsLeader(batch, LogFixture.EPOCH, AppendOrigin.CLIENT, time.milliseconds());
+            other.appendAsLeader(batch, FIRST_EPOCH, AppendOrigin.CLIENT, time.milliseconds());
         }
         other.roll();
         other.setHighWatermark(2);
