@@ -104,19 +104,24 @@ public final class PartitionClient {
         TopicImage topic = image.get().topics().topic(partition.topic());
         return topic == null
                 ? CompletableFuture.completedFuture(FetchResult.failed(ApiError.of(Errors.UNKNOWN_TOPIC_OR_PARTITION)))
-                : fetchFrom(leader(partition), new TopicIdPartition(topic.id(), partition), offset, maxBytes, waitMs);
+                : fetchFrom(
+                        leader(partition),
+                        new TopicIdPartition(topic.id(), partition),
+                        offset,
+                        maxBytes,
+                        waitMs,
+                        CONSUMER);
     }
 
-    /// The same from any replica (KIP-392).
+    /// The same from any replica (KIP-392), and with the empty batches that a repair needs.
     public CompletableFuture<FetchResult> fetchFrom(int broker, TopicIdPartition partition, long offset, int maxBytes) {
-        return fetchFrom(broker, partition, offset, maxBytes, 0);
+        return fetchFrom(broker, partition, offset, maxBytes, 0, DEBUGGING_REPLICA_ID);
     }
 
     private CompletableFuture<FetchResult> fetchFrom(
-            int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs) {
+            int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs, int replicaId) {
         var request = new FetchRequestData()
-                // A repair needs the empty batches too, which a plain consumer's fetch skips.
-                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(DEBUGGING_REPLICA_ID))
+                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(replicaId))
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(waitMs > 0 ? 1 : 0)
                 .setMaxBytes(maxBytes)

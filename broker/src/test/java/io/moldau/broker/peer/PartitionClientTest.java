@@ -85,7 +85,7 @@ class PartitionClientTest {
     }
 
     @Test
-    void aFetchForARepairAsksForEmptyBatchesToo() {
+    void onlyAFetchForARepairAsksForEmptyBatches() {
         var sent = new ArrayList<Message>();
         var recording = new PartitionClient(
                 (_, _, request, _) -> {
@@ -96,9 +96,11 @@ class PartitionClientTest {
                 1_000);
 
         var _ = recording.fetchFrom(2, new TopicIdPartition(new Uuid(1, 2), AT_ONE), 5, 100);
+        var _ = recording.fetch(AT_ONE, 5, 100);
 
-        assertThat(((FetchRequestData) sent.getFirst()).replicaState().replicaId())
-                .isEqualTo(-2);
+        assertThat(sent)
+                .extracting(it -> ((FetchRequestData) it).replicaState().replicaId())
+                .containsExactly(-2, -1);
     }
 
     @Test
