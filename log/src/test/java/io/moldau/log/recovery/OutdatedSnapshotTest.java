@@ -27,6 +27,9 @@ class OutdatedSnapshotTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path FOLDER = DIRECTORY.resolve("topic-0");
 
+    /// Compaction keeps the first batch of every later epoch, and with it that batch's marker.
+    private static final int FIRST_EPOCH = 0;
+
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
     private final LogFixture fixture = new LogFixture(storage, DIRECTORY, time);
@@ -34,7 +37,8 @@ class OutdatedSnapshotTest {
     private void write(BatchBuilder builder) {
         var batch = builder.append(time.milliseconds(), new byte[] {1}, new byte[] {2})
                 .build();
-        assertThat(fixture.append(batch)).isInstanceOf(AppendOutcome.Appended.class);
+        assertThat(fixture.log().appendAsLeader(batch, FIRST_EPOCH, AppendOrigin.CLIENT, time.milliseconds()))
+                .isInstanceOf(AppendOutcome.Appended.class);
     }
 
     /// Leaves a durable snapshot at offset 1, in which the transaction is open.
@@ -49,7 +53,7 @@ class OutdatedSnapshotTest {
         fixture.log()
                 .appendAsLeader(
                         ControlRecord.endTransactionBatch(9, (short) 0, time.milliseconds(), end),
-                        LogFixture.EPOCH,
+                        FIRST_EPOCH,
                         AppendOrigin.TRANSACTION_MARKER,
                         time.milliseconds());
     }
