@@ -150,7 +150,7 @@ class DamageIT {
                 for (int round = 0; round < ROUNDS; round++) {
                     damage(round, random.nextInt(NODES));
                     next = produce(producer, next);
-                    awaitEqual(admin, "round " + round);
+                    awaitEqual(admin, round);
                 }
                 reading.set(false);
                 reader.join();
@@ -190,6 +190,25 @@ class DamageIT {
             count("while it ran", harms);
             return;
         }
+        restart(round, id, harms);
+    }
+
+    /// A node exits when it finds that the open file of its metadata log is gone, which may be rounds later.
+    private void restartExited(int round) throws Exception {
+        for (int id = 0; id < NODES; id++) {
+            var node = Objects.requireNonNull(nodes.get(id));
+            if (!node.isAlive()) {
+                assertThat(node.output())
+                        .contains("Fatal fault")
+                        .containsPattern("log_inprogress_\\d+ to be rolled does not exist");
+                outcomes.merge("exited without its metadata log", 1, Integer::sum);
+                restart(round, id, List.of());
+            }
+        }
+    }
+
+    private void restart(int round, int id, List<Harm> harms) throws Exception {
+        var node = Objects.requireNonNull(nodes.get(id));
         try {
             nodes.put(id, node.startAgain());
             count("started", harms);
@@ -329,14 +348,15 @@ class DamageIT {
 
     // ---- what must become of it
 
-    private void awaitEqual(Admin admin, String what) throws Exception {
+    private void awaitEqual(Admin admin, int round) throws Exception {
         long deadline = System.nanoTime() + HEALED.toNanos();
         while (true) {
+            restartExited(round);
             List<String> differences = differences(admin);
             if (differences.isEmpty()) {
                 return;
             }
-            assertThat(System.nanoTime()).as("%s: %s", what, differences).isLessThan(deadline);
+            assertThat(System.nanoTime()).as("round %d: %s", round, differences).isLessThan(deadline);
             Await.pass(Duration.ofMillis(500));
         }
     }
