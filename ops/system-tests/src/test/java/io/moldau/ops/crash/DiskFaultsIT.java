@@ -101,21 +101,25 @@ class DiskFaultsIT {
         Outcome outcome = random.nextBoolean() ? EIO : ENOSPC;
         int skip = random.nextInt(20);
         int count = random.nextInt(2);
-        return switch (random.nextInt(6)) {
+        int kind = random.nextInt(6);
+        // A single fault may hit only the metadata position, whose failure is a warning.
+        boolean hitsALog = count == 0 || random.nextBoolean();
+        String path = count == 1 && hitsALog ? DIRECTORY + ChaosRun.TOPIC : DIRECTORY;
+        return switch (kind) {
             case 0 -> new Case(Expected.ENDS, List.of(new Rule(Call.FORCE, EIO, skip, 0, ALL)));
             case 1 -> metadataFault(random, outcome, count);
             case 2 ->
                 new Case(
-                        outcome == EIO ? Expected.OFFLINE : Expected.SERVED,
+                        hitsALog && outcome == EIO ? Expected.OFFLINE : Expected.SERVED,
                         List.of(
-                                new Rule(Call.WRITE, new Outcome.Short(1 + random.nextInt(60)), skip, 1, DIRECTORY),
-                                new Rule(Call.WRITE, outcome, skip, count, DIRECTORY)));
+                                new Rule(Call.WRITE, new Outcome.Short(1 + random.nextInt(60)), skip, 1, path),
+                                new Rule(Call.WRITE, outcome, skip, count, path)));
             default ->
                 new Case(
-                        call == Call.FORCE || (call == Call.WRITE && outcome == EIO)
+                        hitsALog && (call == Call.FORCE || (call == Call.WRITE && outcome == EIO))
                                 ? Expected.OFFLINE
                                 : Expected.SERVED,
-                        List.of(new Rule(call, outcome, skip % 3, count, DIRECTORY)));
+                        List.of(new Rule(call, outcome, skip % 3, count, call == Call.RENAME ? DIRECTORY : path)));
         };
     }
 
