@@ -1,0 +1,108 @@
+package io.moldau.broker.replica.fetch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.replica.Partition;
+import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
+import io.moldau.testing.Seeds;
+import io.moldau.wire.record.BatchBuilder;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Replicas that copy a log in which the first batches of leader epochs are gone.
+class CompactedEpochsTest {
+
+    private ReplicaCluster cluster = new ReplicaCluster(1, 1, 1, 2, 3);
+
+    @AfterEach
+    void noFaults() {
+        cluster.close();
+        assertThat(cluster.faults.faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aNewReplicaThatLeadsHasAReturningOneTruncateItsDivergentRecords(int logStart) {
+        broker(3).crash(false);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        broker(1).produce("committed");
+        cluster.pass(600);
+        broker(2).crash(false);
+        List.of("x1", "x2", "x3").forEach(broker(1)::produce);
+        broker(1).crash(false);
+
+        broker(2).restart();
+        lead(2);
+        appendAfterGap(broker(2), 5);
+        broker(2).produce("last");
+        cluster.settle();
+        broker(2).partition().deleteRecordsBefore(logStart);
+        broker(3).restart();
+        cluster.pass(2000);
+        broker(2).crash(false);
+        lead(3);
+        broker(1).restart();
+        cluster.pass(2000);
+
+        assertThat(broker(3).values()).endsWith("kept", "last");
+        assertThat(broker(1).entries()).isEqualTo(broker(3).entries());
+    }
+
+    @Seeds(count = 30)
+    void aFollowerLearnsTheSameEpochsAsItsLeader(long seed) {
+        cluster.close();
+        cluster = new ReplicaCluster(seed, 1, 1, 2);
+        var random = new Random(seed);
+        cluster.fetchMaxBytes = 1 + random.nextInt(600);
+        broker(2).crash(false);
+        lead(1);
+        broker(1).produce("first");
+        for (int epoch = 1; epoch < 12; epoch++) {
+            lead(1);
+            for (int batches = random.nextInt(4); batches > 0; batches--) {
+                appendAfterGap(broker(1), random.nextInt(3));
+                if (random.nextInt(4) == 0) {
+                    broker(1).partition().log().roll();
+                }
+            }
+        }
+        broker(1).produce("last");
+        cluster.settle();
+        Partition leader = broker(1).partition();
+        leader.deleteRecordsBefore(random.nextBoolean() ? 0 : random.nextLong(leader.logEndOffset()));
+
+        broker(2).restart();
+        cluster.pass(3000);
+
+        assertThat(broker(2).entries()).isEqualTo(broker(1).entries());
+        assertThat(broker(2).partition().log().leaderEpochs())
+                .isEqualTo(leader.log().leaderEpochs());
+    }
+
+    private void lead(int id) {
+        cluster.lead(id, List.of(id));
+        cluster.settle();
+    }
+
+    /// What Apache Kafka's compaction leaves of several batches.
+    private static void appendAfterGap(Broker broker, int gap) {
+        Partition partition = broker.partition();
+        partition
+                .log()
+                .appendAsFollower(new BatchBuilder()
+                        .baseOffset(partition.logEndOffset() + gap)
+                        .partitionLeaderEpoch(partition.leaderEpoch())
+                        .append(1, null, "kept".getBytes(UTF_8))
+                        .build());
+    }
+
+    private Broker broker(int id) {
+        return Objects.requireNonNull(cluster.brokers.get(id));
+    }
+}
