@@ -41,6 +41,9 @@ class BalanceIT {
     private static final int BULK_PARTITIONS = 36;
     private static final int BULK_RECORD_BYTES = 500_000;
 
+    /// Fifty rounds of two records of 5,000 bytes and ten of 100, each in a batch of its own.
+    private static final int MAX_LOAD_BYTES_PER_SECOND = 50 * (2 * 5_100 + 10 * 200);
+
     @TempDir
     private Path folder;
 
@@ -66,6 +69,7 @@ class BalanceIT {
                         Duration.ofMinutes(2),
                         () -> moldau(cluster, "balance status").contains("Advises"));
                 Await.pass(Duration.ofSeconds(10));
+                awaitOnlyTheLoadIsReported(cluster);
                 var _ = load.takeP99Ms();
                 Await.pass(Duration.ofSeconds(LONG ? 20 : 2));
                 double baseline = load.takeP99Ms();
@@ -103,7 +107,7 @@ class BalanceIT {
                 assertThat(leaders).hasSize(4);
                 assertThat(spread(leaders)).as("leaders").isLessThanOrEqualTo(0.10);
                 assertThat(spread(after)).as("bytes").isLessThanOrEqualTo(0.15);
-                assertThat(moved).isLessThanOrEqualTo(1.3 * least);
+                assertThat(moved).as("moved bytes").isLessThanOrEqualTo(1.3 * least);
                 assertThat(cluster.view().leader("hot", 0))
                         .isNotEqualTo(cluster.view().leader("hot", 1));
                 if (LONG) {
@@ -111,6 +115,16 @@ class BalanceIT {
                 }
             }
         }
+    }
+
+    /// While the bulk load still counts as traffic, the balancer also moves replicas to spread that.
+    private static void awaitOnlyTheLoadIsReported(ClusterProcesses cluster) {
+        // The first broker in the status has a replica of every partition.
+        cluster.await(
+                "a write rate without the bulk load",
+                Duration.ofMinutes(1),
+                () -> number(moldau(cluster, "balance status --json"), "writeBytesPerSecond")
+                        <= MAX_LOAD_BYTES_PER_SECOND);
     }
 
     private static void createSkewedTopics(ClusterProcesses cluster) throws Exception {
