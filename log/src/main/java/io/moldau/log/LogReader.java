@@ -7,12 +7,10 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.wire.protocol.RecordBytes;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -161,25 +159,6 @@ final class LogReader {
             }
         }
         return LogSlice.empty();
-    }
-
-    RecordBytes withEpochStarts(LogSlice slice, long offset, int knownEpoch) {
-        try {
-            return EpochStarts.mark(
-                    slice,
-                    offset,
-                    knownEpoch,
-                    epochs.history(),
-                    environment.scratch().get());
-        } catch (IOException e) {
-            if (Arrays.stream(content.state().segments()).anyMatch(slice::isOf)) {
-                throw readFailed(e);
-            }
-            // The segment was replaced or deleted meanwhile; the follower fetches again.
-            return LogSlice.empty();
-        } finally {
-            slice.release();
-        }
     }
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.

@@ -119,12 +119,6 @@ public final class LogSlice implements FileRecords {
         return next;
     }
 
-    /// How many bytes precede the first batch that ends at or after the offset; -1 if the region lacks that batch.
-    int bytesBefore(long offset, ByteBuffer scratch) throws IOException {
-        int found = segment == null ? -1 : segment.positionOf(offset, segment.sizeInBytes(), scratch);
-        return found < position || found >= position + sizeInBytes ? -1 : (int) (found - position);
-    }
-
     boolean isOf(LogSegment other) {
         return segment == other;
     }

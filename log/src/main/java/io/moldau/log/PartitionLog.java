@@ -19,7 +19,6 @@ import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
-import io.moldau.wire.protocol.RecordBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -305,14 +304,6 @@ public final class PartitionLog implements ScrubbedLog {
     /// As [#read], but skips the empty batches that compaction left at the offset, unless they reach `upToOffset`.
     public ReadOutcome readSkippingEmpty(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, true);
-    }
-
-    /// What to send to a follower in place of a slice, so that it learns where each epoch after `knownEpoch` starts
-    /// ([EpochStarts]). Takes over the reference to the slice.
-    ///
-    /// @param offset from which the slice was read
-    public RecordBytes withEpochStarts(LogSlice slice, long offset, int knownEpoch) {
-        return reader.withEpochStarts(slice, offset, knownEpoch);
     }
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.

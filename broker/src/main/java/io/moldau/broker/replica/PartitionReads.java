@@ -51,7 +51,7 @@ final class PartitionReads {
     void appended(ByteBuffer batches, long baseOffset) {
         tailMarks.appended(baseOffset, batches.remaining());
         hotMarks.appended(baseOffset, batches.remaining());
-        tail.appended(batches);
+        tail.appended(batches, baseOffset);
     }
 
     /// Inside the mailbox.
@@ -129,7 +129,7 @@ final class PartitionReads {
                 .throttledLeaders()
                 .contains(partition.topicPartition().partition());
         if (!throttled) {
-            return readToReplicate(fetch, maxBytes, atLeastOne);
+            return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
         }
         ReplicationThrottle throttle = partition.services.replication().leaderThrottle();
         if (!state.isInSync(fetch.brokerId()) && throttle.isExceeded()) {
@@ -143,27 +143,9 @@ final class PartitionReads {
                     RecordParts.EMPTY,
                     null);
         }
-        PartitionRead read = readToReplicate(fetch, maxBytes, atLeastOne);
+        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
         if (read instanceof PartitionRead.Data data) {
             throttle.record(data.records().sizeInBytes());
-        }
-        return read;
-    }
-
-    private PartitionRead readToReplicate(FollowerFetch fetch, int maxBytes, boolean atLeastOne) {
-        PartitionRead read = readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
-        // Epoch 0 ends no other epoch, so its start is of no use. The tail cache has no gaps.
-        int knownEpoch = Math.max(fetch.lastFetchedEpoch(), 0);
-        if (knownEpoch < log.view().latestEpoch()
-                && read instanceof PartitionRead.Data data
-                && data.records() instanceof LogSlice slice) {
-            return new PartitionRead.Data(
-                    data.highWatermark(),
-                    data.lastStableOffset(),
-                    data.logStartOffset(),
-                    data.upToOffset(),
-                    log.withEpochStarts(slice, fetch.offset(), knownEpoch),
-                    null);
         }
         return read;
     }

@@ -84,7 +84,7 @@ final class PartitionTail {
     }
 
     /// Batches were appended to the log; called by the appender, in the order of offsets.
-    void appended(ByteBuffer batches) {
+    void appended(ByteBuffer batches, long baseOffset) {
         int wanted = keepAppends;
         if (wanted <= 0) {
             if (nextOffset >= 0) {
@@ -98,19 +98,18 @@ final class PartitionTail {
             clear();
             return;
         }
-        add(batches);
+        add(batches, baseOffset);
     }
 
-    private synchronized void add(ByteBuffer batches) {
+    private synchronized void add(ByteBuffer batches, long baseOffset) {
+        if (baseOffset != nextOffset) {
+            dropAll();
+        }
         int at = batches.position();
         while (batches.limit() - at >= RecordBatch.HEADER_SIZE) { // less than that is not a batch, and was not appended
             int size = RecordBatch.LOG_OVERHEAD + batches.getInt(at + RecordBatch.LENGTH_OFFSET);
             long batchBase = batches.getLong(at);
             long lastOffset = batchBase + batches.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET);
-            if (batchBase != nextOffset) {
-                // A leader epoch may start in a gap, which only a read of the log reports to followers.
-                dropAll();
-            }
             blockFor(size, batchBase).add(batches, at, size, lastOffset);
             nextOffset = lastOffset + 1;
             at += size;

@@ -113,8 +113,9 @@ class PartitionTailTest {
                     }
                 }
                 case 1, 2, 3, 4 -> {
+                    long base = log.next;
                     int payload = random.nextInt(10) == 0 ? 70_000 : 3_000;
-                    tail.appended(ByteBuffer.wrap(log.append(random, 1 + random.nextInt(4), payload)));
+                    tail.appended(ByteBuffer.wrap(log.append(random, 1 + random.nextInt(4), payload)), base);
                 }
                 default -> {
                     long offset = Math.max(0, log.next - random.nextInt(40));
@@ -156,39 +157,17 @@ class PartitionTailTest {
         PartitionTail tail = cache.newTail();
         var log = new Naive();
         var random = new Random(1);
-        tail.appended(ByteBuffer.wrap(log.append(random, 3, 100)));
+        tail.appended(ByteBuffer.wrap(log.append(random, 3, 100)), 0);
         assertThat(memory.liveBlocks.get()).isZero();
 
         tail.wanted();
         long base = log.next;
-        tail.appended(ByteBuffer.wrap(log.append(random, 3, 100)));
+        tail.appended(ByteBuffer.wrap(log.append(random, 3, 100)), base);
         assertThat(tail.read(base - 1, 1000, log.next, true))
                 .as("the batch before is not here")
                 .isNull();
         RecordParts parts = tail.read(base, 100_000, log.next, true);
         assertThat(parts).isNotNull();
-        release(parts);
-        tail.clear();
-    }
-
-    @Test
-    void holdsNoGapBetweenOffsets() {
-        PartitionTail tail = new TailCache(new HeapMemory(), 1 << 20, 1 << 18).newTail();
-        var log = new Naive();
-        var random = new Random(1);
-        byte[] before = log.append(random, 1, 100);
-        long gap = log.next++;
-        byte[] after = log.append(random, 1, 100);
-
-        tail.wanted();
-        tail.appended(ByteBuffer.allocate(before.length + after.length)
-                .put(before)
-                .put(after)
-                .flip());
-
-        assertThat(tail.read(gap, 100_000, log.next, true)).isNull();
-        RecordParts parts = tail.read(gap + 1, 100_000, log.next, true);
-        assertThat(bytes(parts)).isEqualTo(after);
         release(parts);
         tail.clear();
     }
@@ -203,12 +182,13 @@ class PartitionTailTest {
         var idleLog = new Naive();
         var readLog = new Naive();
         idle.wanted();
-        idle.appended(ByteBuffer.wrap(idleLog.append(random, 1, 100)));
+        idle.appended(ByteBuffer.wrap(idleLog.append(random, 1, 100)), 0);
         idle.takeMark();
         read.wanted();
         long firstOffset = 0;
         for (int i = 0; i < 20; i++) {
-            read.appended(ByteBuffer.wrap(readLog.append(random, 1, 8_000)));
+            long base = readLog.next;
+            read.appended(ByteBuffer.wrap(readLog.append(random, 1, 8_000)), base);
             read.wanted();
         }
         assertThat(idle.read(firstOffset, 1000, idleLog.next, true)).isNull();

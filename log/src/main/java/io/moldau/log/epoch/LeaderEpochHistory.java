@@ -122,13 +122,6 @@ public final class LeaderEpochHistory {
         return index < 0 ? -1 : epochs[index];
     }
 
-    /// The first epoch in the history that is greater than the given one, -1 if there is none.
-    public int epochAfter(int epoch) {
-        int found = Arrays.binarySearch(epochs, epoch);
-        int next = found >= 0 ? found + 1 : -found - 1;
-        return next < epochs.length ? epochs[next] : -1;
-    }
-
     /// Where an epoch begins, -1 if it is not in the history.
     public long startOffsetOf(int epoch) {
         int found = Arrays.binarySearch(epochs, epoch);
