@@ -161,6 +161,21 @@ final class LogReader {
         return LogSlice.empty();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each change to the segments publishes a new array.
+    long provenEndOfEpoch(int epoch, long end) {
+        while (true) {
+            var current = content.opened();
+            try {
+                return EpochEnds.proven(
+                        current, epoch, end, environment.scratch().get());
+            } catch (IOException e) {
+                if (home.isRetired() || current.segments() == content.state().segments()) {
+                    throw readFailed(e);
+                }
+            }
+        }
+    }
+
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.
     List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
         return firstAborted(fromOffset, upToOffset, Integer.MAX_VALUE);

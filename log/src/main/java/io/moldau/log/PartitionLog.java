@@ -306,6 +306,13 @@ public final class PartitionLog implements ScrubbedLog {
         return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, true);
     }
 
+    /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).
+    ///
+    /// @param end from [#endOffsetForEpoch]
+    public long provenEndOfEpoch(int epoch, long end) {
+        return reader.provenEndOfEpoch(epoch, end);
+    }
+
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.
     public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
         return reader.abortedTransactions(fromOffset, upToOffset);

@@ -472,16 +472,29 @@ public final class Partition {
     ///
     /// @param offset it asks for what comes from here on: it has everything below
     /// @param startOffset where its log begins
+    /// @param highWatermark its own; [Long#MAX_VALUE] if it does not say, as in earlier releases
     public record FollowerFetch(
             int brokerId,
             long brokerEpoch,
             long offset,
             long startOffset,
             int currentLeaderEpoch,
-            int lastFetchedEpoch) {
+            int lastFetchedEpoch,
+            long highWatermark) {
 
         /// In place of `lastFetchedEpoch`: the follower reads a batch to compare it, and confirms nothing.
         public static final int COMPARING = -2;
+
+        /// Of a follower that does not report its high watermark.
+        public FollowerFetch(
+                int brokerId,
+                long brokerEpoch,
+                long offset,
+                long startOffset,
+                int currentLeaderEpoch,
+                int lastFetchedEpoch) {
+            this(brokerId, brokerEpoch, offset, startOffset, currentLeaderEpoch, lastFetchedEpoch, Long.MAX_VALUE);
+        }
     }
 
     /// A follower fetches: its position is noted, if its log agrees with this one up to there, and

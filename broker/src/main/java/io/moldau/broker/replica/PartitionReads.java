@@ -111,6 +111,11 @@ final class PartitionReads {
             if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
                 return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
             }
+            long confirmed = confirmedEnd(fetch, now.leaderEpoch());
+            if (confirmed < fetch.offset()) {
+                return new PartitionRead.Diverging(
+                        fetch.lastFetchedEpoch(), confirmed, partition.highWatermark(), partition.logStartOffset());
+            }
             LeaderState state = ((Role.Leader) now).state();
             partition.isr.noteFollower(state, fetch);
             return readThrottled(state, fetch, maxBytes, atLeastOne);
@@ -120,6 +125,21 @@ final class PartitionReads {
         } catch (ApiException e) {
             return new PartitionRead.Failed(e.error(), now.leaderId(), now.leaderEpoch());
         }
+    }
+
+    /// Up to where a follower whose epochs agree with this log may keep its records. Those in a gap at the end of its
+    /// last epoch were either compacted here or never committed, so it keeps only what it knows to be committed.
+    private long confirmedEnd(FollowerFetch fetch, int leaderEpoch) {
+        int epoch = fetch.lastFetchedEpoch();
+        if (epoch < 0 || epoch >= leaderEpoch || fetch.highWatermark() >= fetch.offset()) {
+            return fetch.offset();
+        }
+        long end = log.endOffsetForEpoch(epoch).offset();
+        // The start of this leader's own epoch is exact, which spares an ordinary failover the disk.
+        if (end < fetch.offset() || end == log.leaderEpochs().startOffsetOf(leaderEpoch)) {
+            return fetch.offset();
+        }
+        return Math.max(log.provenEndOfEpoch(epoch, end), fetch.highWatermark());
     }
 
     /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.

@@ -436,14 +436,7 @@ public final class LogSegment {
 
     /// The same for who goes on to look at that batch: the header stands there afterwards.
     public int positionOf(long offset, int end, BatchHeader header) throws IOException {
-        int from = indexes().positionAtOrBefore(offset);
-        int position = from;
-        if (from > 0
-                && (!header.moveTo(from, end) || header.baseOffset() > offset || header.baseOffset() < baseOffset)) {
-            // The entry is wrong, or lies behind an end that was read before it was written: do without the
-            // index.
-            position = 0;
-        }
+        int position = indexedPositionAtOrBefore(offset, end, header);
         while (header.moveTo(position, end)) {
             if (header.lastOffset() >= offset) {
                 return position;
@@ -451,6 +444,18 @@ public final class LogSegment {
             position = header.nextPosition();
         }
         return -1;
+    }
+
+    /// Where a scan for the offset begins: at a batch that starts at or before it, or at 0.
+    public int indexedPositionAtOrBefore(long offset, int end, BatchHeader header) throws IOException {
+        int from = indexes().positionAtOrBefore(offset);
+        if (from > 0
+                && (!header.moveTo(from, end) || header.baseOffset() > offset || header.baseOffset() < baseOffset)) {
+            // The entry is wrong, or lies behind an end that was read before it was written: do without the
+            // index.
+            return 0;
+        }
+        return from;
     }
 
     /// Whether that byte of the records is known to be in the page cache.

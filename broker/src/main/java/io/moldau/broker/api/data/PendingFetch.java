@@ -392,7 +392,8 @@ final class PendingFetch implements Runnable {
                                 entry.fetchOffset,
                                 entry.followerStartOffset,
                                 entry.currentLeaderEpoch,
-                                entry.lastFetchedEpoch),
+                                entry.lastFetchedEpoch,
+                                entry.followerHighWatermark),
                         maxBytes,
                         before == 0)
                 : readForClient(partition, entry, maxBytes, before == 0);

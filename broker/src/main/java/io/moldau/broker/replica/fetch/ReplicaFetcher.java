@@ -523,6 +523,9 @@ final class ReplicaFetcher {
         if (topics.isEmpty() || !topics.getLast().topicId().equals(it.key.topicId())) {
             topics.add(new FetchTopic().setTopicId(it.key.topicId()));
         }
+        // The leader needs it only to judge records of earlier epochs; the default takes no bytes.
+        long highWatermark =
+                state.lastFetchedEpoch() < state.leaderEpoch() ? it.partition.highWatermark() : Long.MAX_VALUE;
         topics.getLast()
                 .partitions()
                 .add(new FetchPartition()
@@ -531,6 +534,7 @@ final class ReplicaFetcher {
                         .setFetchOffset(state.fetchOffset())
                         .setLastFetchedEpoch(state.lastFetchedEpoch())
                         .setLogStartOffset(it.toldStart)
+                        .setHighWatermark(highWatermark)
                         .setPartitionMaxBytes(services.settings().maxBytes()));
     }
 
