@@ -402,7 +402,7 @@ final class LogReader {
                     maxBytes,
                     environment.checking().get());
             if (admission != null) {
-                noteDamage(admission.found());
+                noteDamage(segment, admission.found());
             }
             return admission;
         } finally {
@@ -410,7 +410,7 @@ final class LogReader {
         }
     }
 
-    private void noteDamage(List<Damage> found) {
+    private void noteDamage(LogSegment segment, List<Damage> found) {
         long start = content.state().view().localLogStartOffset();
         // What lies below the start may be torn: nobody has seen to it that it was forced.
         var ofUse = found.stream()
@@ -418,6 +418,8 @@ final class LogReader {
                 .toList();
         for (var damage : guard.found(ofUse)) {
             if (damage.ofRecords()) {
+                // Readers skip the check, and with it the known damage, in regions that were written or checked lately.
+                segment.checkedRegions().forget(segment.sizeInBytes());
                 LOG.error(
                         "A segment is corrupt; the affected records are not served partition={} offsets={}-{}"
                                 + " file={}",
@@ -441,7 +443,7 @@ final class LogReader {
         content.lock();
         try {
             if (content.isUnchanged(seenTruncations) && content.state().indexOf(segment) >= 0) {
-                noteDamage(found);
+                noteDamage(segment, found);
             }
         } finally {
             content.unlock();

@@ -54,6 +54,18 @@ class MendingTest {
         assertThat(LogFixture.batches(damaged.log())).hasSize(damaged.written.size());
     }
 
+    @Seeds(count = 30)
+    void whatAScrubFindsIsNotServedAlthoughItWasWrittenLately(long seed) {
+        var damaged = DamagedLog.contiguous(new Random(seed));
+        damaged.log().roll();
+        damaged.time.advanceMillis(WEEK_MS);
+        String where = damaged.flip();
+
+        assertThat(damaged.fixture.dirs().scrubber().scrubNext(pace, WEEK_MS)).isTrue();
+
+        assertThat(damaged.refused()).as(where).hasSizeBetween(1, 4);
+    }
+
     @Seeds(count = 60)
     void indexesAreMadeAgain(long seed) {
         var random = new Random(seed);
