@@ -179,6 +179,10 @@ async function afterRestart() {
   same(Array.from({ length: 35 }, (_, i) => `${i + 25}`), messages.map(m => `${m.value}`));
 }
 
+async function compactedTopic() {
+  same(['0', '2', '3'], (await readAll(`${prefix}-compacted`, 3)).map(m => m.offset), 'offsets');
+}
+
 (async () => {
   await admin.connect();
   if (phase === 'all') {
@@ -189,6 +193,8 @@ async function afterRestart() {
     await check('idempotent producer', idempotentProducer);
     await check('three members join and leave', threeMembersJoinAndLeave, 90);
     await check('offsets: by time, set, reset; records deleted', offsetsByTimeSetResetDelete);
+  } else if (phase === 'compacted') {
+    await check(phase, compactedTopic);
   } else {
     await check(phase, phase === 'before-restart' ? beforeRestart : afterRestart);
   }
