@@ -4,42 +4,28 @@ import io.moldau.log.LogView;
 
 /// The smoothed write rate of one log, from its size and offsets at each report. Pure.
 ///
-/// @param writtenNanos when the log was last seen to have grown
 /// @param average in bytes per second; negative until the log has been seen twice
 /// @param recent the same over a much shorter time
-record WriteRate(
-        long atNanos,
-        long writtenNanos,
-        long sizeBytes,
-        long startOffset,
-        long endOffset,
-        double average,
-        double recent) {
+record WriteRate(long atNanos, long sizeBytes, long startOffset, long endOffset, double average, double recent) {
 
     /// The time constant of the average, in report intervals; that of the recent rate is one.
     private static final int AVERAGE_INTERVALS = 6;
 
-    /// After so many report intervals without a write the rate is 0. Decay alone would leave a bulk load busier than
-    /// an ordinary partition for many more.
-    private static final int IDLE_INTERVALS = 2;
-
     static WriteRate first(LogView log, long nowNanos) {
-        return new WriteRate(nowNanos, nowNanos, log.sizeInBytes(), log.logStartOffset(), log.logEndOffset(), -1, -1);
+        return new WriteRate(nowNanos, log.sizeInBytes(), log.logStartOffset(), log.logEndOffset(), -1, -1);
     }
 
     WriteRate next(LogView log, long nowNanos, long intervalNanos) {
         long elapsed = Math.max(1, nowNanos - atNanos);
         double current = written(log) * 1e9 / elapsed;
         double intervals = (double) elapsed / intervalNanos;
-        long lastWritten = current > 0 ? nowNanos : writtenNanos;
         return new WriteRate(
                 nowNanos,
-                lastWritten,
                 log.sizeInBytes(),
                 log.logStartOffset(),
                 log.logEndOffset(),
                 smoothed(average, current, intervals / AVERAGE_INTERVALS),
-                nowNanos - lastWritten >= IDLE_INTERVALS * intervalNanos ? 0 : smoothed(recent, current, intervals));
+                smoothed(recent, current, intervals));
     }
 
     /// The log is known not to have changed until then.
@@ -47,7 +33,6 @@ record WriteRate(
         double intervals = (double) (nowNanos - atNanos) / intervalNanos;
         return new WriteRate(
                 nowNanos,
-                writtenNanos,
                 sizeBytes,
                 startOffset,
                 endOffset,

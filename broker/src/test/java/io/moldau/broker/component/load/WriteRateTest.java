@@ -24,18 +24,6 @@ class WriteRateTest {
     }
 
     @Test
-    void aBulkLoadCountsForOneIdleIntervalButNotForTwo() {
-        LogView loaded = log(0, 60, 30_000_000);
-        WriteRate paused = WriteRate.first(log(0, 10, 5_000_000), 0)
-                .next(loaded, 5 * SECOND, 5 * SECOND)
-                .next(loaded, 10 * SECOND, 5 * SECOND);
-
-        assertThat(paused.bytesPerSecond()).isPositive();
-        assertThat(paused.next(loaded, 15 * SECOND, 5 * SECOND).bytesPerSecond())
-                .isZero();
-    }
-
-    @Test
     void retentionDoesNotHideWrites() {
         WriteRate rate = WriteRate.first(log(0, 100, 10_000), 0).next(log(90, 110, 2_000), SECOND, 10 * SECOND);
 

@@ -41,8 +41,8 @@ class BalanceIT {
     private static final int BULK_PARTITIONS = 36;
     private static final int BULK_RECORD_BYTES = 500_000;
 
-    /// Fifty rounds of two records of 5,000 bytes and ten of 100, each in a batch of its own.
-    private static final int MAX_LOAD_BYTES_PER_SECOND = 50 * (2 * 5_100 + 10 * 200);
+    /// For the headers of the load's batches, and a remainder of the bulk load that is far below a hot partition.
+    private static final int SPARE_BYTES_PER_SECOND = 100_000;
 
     @TempDir
     private Path folder;
@@ -69,7 +69,7 @@ class BalanceIT {
                         Duration.ofMinutes(2),
                         () -> moldau(cluster, "balance status").contains("Advises"));
                 Await.pass(Duration.ofSeconds(10));
-                awaitOnlyTheLoadIsReported(cluster);
+                awaitOnlyTheLoadIsReported(cluster, load);
                 var _ = load.takeP99Ms();
                 Await.pass(Duration.ofSeconds(LONG ? 20 : 2));
                 double baseline = load.takeP99Ms();
@@ -118,13 +118,13 @@ class BalanceIT {
     }
 
     /// While the bulk load still counts as traffic, the balancer also moves replicas to spread that.
-    private static void awaitOnlyTheLoadIsReported(ClusterProcesses cluster) {
+    private static void awaitOnlyTheLoadIsReported(ClusterProcesses cluster, TimedLoad load) {
         // The first broker in the status has a replica of every partition.
         cluster.await(
                 "a write rate without the bulk load",
-                Duration.ofMinutes(1),
+                Duration.ofMinutes(2),
                 () -> number(moldau(cluster, "balance status --json"), "writeBytesPerSecond")
-                        <= MAX_LOAD_BYTES_PER_SECOND);
+                        <= load.bytesPerSecond() + SPARE_BYTES_PER_SECOND);
     }
 
     private static void createSkewedTopics(ClusterProcesses cluster) throws Exception {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,6 +28,8 @@ public final class TimedLoad implements AutoCloseable {
     private final Thread sender;
     private final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    private final LongAdder sentBytes = new LongAdder();
+    private final long startNanos = System.nanoTime();
     private int rounds;
     private volatile boolean stopping;
 
@@ -42,6 +45,7 @@ public final class TimedLoad implements AutoCloseable {
         for (; !stopping; rounds++) {
             recordBytes.forEach((partition, bytes) -> {
                 long start = System.nanoTime();
+                sentBytes.add(bytes);
                 var record =
                         new ProducerRecord<>(partition.topic(), partition.partition(), "" + rounds, "x".repeat(bytes));
                 var _ = producer.send(record, (_, failure) -> {
@@ -50,6 +54,11 @@ public final class TimedLoad implements AutoCloseable {
             });
             Await.pass(PAUSE);
         }
+    }
+
+    /// Of the values, since the start.
+    double bytesPerSecond() {
+        return sentBytes.sum() * 1e9 / (System.nanoTime() - startNanos);
     }
 
     /// Of the acknowledgements since the last call.
