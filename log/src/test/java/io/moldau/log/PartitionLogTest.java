@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionLogTest {
 
@@ -153,6 +155,25 @@ class PartitionLogTest {
         time.advanceMillis(1001);
         fixture.append(fixture.batch(1));
         assertThat(fixture.log().view().activeSegmentBaseOffset()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollsByTimeOfTheDataAfterAnEmptyFirstBatch(boolean restarts) {
+        fixture.config(LogConfig.DEFAULTS.toBuilder().segmentMs(1000).build());
+        fixture.log()
+                .appendAsFollower(new BatchBuilder()
+                        .partitionLeaderEpoch(LogFixture.EPOCH)
+                        .build());
+        fixture.append(new BatchBuilder().append(5_000, null, new byte[1]).build());
+        if (restarts) {
+            fixture.dirs().close();
+            fixture.reopen();
+        }
+
+        fixture.append(new BatchBuilder().append(6_001, null, new byte[1]).build());
+
+        assertThat(fixture.log().view().activeSegmentBaseOffset()).isEqualTo(2);
     }
 
     @Test

@@ -20,7 +20,7 @@ public record CleaningPolicy(double minDirtyRatio, long minLagMs, long maxLagMs)
         /// The greatest timestamp.
         long newestMs() throws IOException;
 
-        /// The timestamp of the first batch, -1 if it has none.
+        /// The timestamp of the first batch that has one, -1 if there is none.
         long firstMs() throws IOException;
     }
 

@@ -298,7 +298,7 @@ public final class LogSegment {
         return indexes.times.sizeInBytes();
     }
 
-    /// The maximum timestamp of the first batch, -1 if there is none.
+    /// The maximum timestamp of the first batch that has one, -1 if there is none.
     public long firstBatchTimestamp() {
         return indexer.firstBatchTimestamp();
     }

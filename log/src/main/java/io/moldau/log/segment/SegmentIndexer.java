@@ -33,6 +33,7 @@ final class SegmentIndexer {
     private volatile long maxTimestamp = -1;
     private volatile long offsetOfMaxTimestamp;
     private volatile boolean indexesLoaded;
+    // Of the first batch that has one; a batch that compaction emptied may not.
     private long firstBatchTimestamp = -1;
     private int bytesSinceIndexEntry;
     // Calls of limitUnsavedEntries until it tries again; 0 unless its last write failed.
@@ -71,9 +72,10 @@ final class SegmentIndexer {
     /// The same with what is needed of the batch.
     void index(
             long firstOffset, long lastOffset, long timestamp, int position, int sizeInBytes, int indexIntervalBytes) {
-        if (position == 0) {
+        if (position == 0 || firstBatchTimestamp < 0) {
             firstBatchTimestamp = timestamp;
-        } else if (firstOffset > nextOffset) {
+        }
+        if (position > 0 && firstOffset > nextOffset) {
             indexBatchBeforeGap();
         }
         lastBatchPosition = position;
@@ -318,7 +320,7 @@ final class SegmentIndexer {
         offsetOfMaxTimestamp = indexes.times.count() == 0 ? baseOffset : baseOffset + indexes.times.lastValue();
         firstBatchTimestamp = -1;
         var header = segment.headers(scratch);
-        if (header.moveTo(0, end)) {
+        for (int at = 0; firstBatchTimestamp < 0 && header.moveTo(at, end); at = header.nextPosition()) {
             firstBatchTimestamp = header.maxTimestamp();
         }
         int indexed = indexes.offsets.count() == 0 ? 0 : indexes.offsets.lastValue();
