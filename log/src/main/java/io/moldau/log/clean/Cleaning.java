@@ -293,7 +293,7 @@ public final class Cleaning {
             bytesRead += size;
             // Something has to say where the segment ends: recovery takes a gap for a loss.
             boolean last = position + size == lastBatchEnds;
-            boolean keepsHeader = last || beginsEpoch(batch);
+            boolean keepsHeader = last || beginsEpoch(batch) || endsEpoch(batch);
             previousBatchOffset = batch.baseOffset();
             var payload = workspace.scan.payload();
             BatchFilter.Outcome outcome;
@@ -334,6 +334,13 @@ public final class Cleaning {
         private boolean beginsEpoch(RecordBatch batch) {
             int epoch = batch.partitionLeaderEpoch();
             return epoch > 0 && view.leaderEpochs().startOffsetOf(epoch) > previousBatchOffset;
+        }
+
+        /// It proves how far the epoch reached. A leader has followers truncate what lies in a gap after it, and that
+        /// could be a committed tombstone or marker.
+        private boolean endsEpoch(RecordBatch batch) {
+            int epoch = batch.partitionLeaderEpoch();
+            return epoch >= 0 && view.leaderEpochs().epochForOffset(batch.nextOffset()) > epoch;
         }
 
         private void indexKeptAborts() throws IOException {

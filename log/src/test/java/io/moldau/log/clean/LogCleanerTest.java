@@ -167,8 +167,8 @@ class LogCleanerTest {
 
     @Test
     void aReplicaOfACompactedLogKnowsWhereEachEpochEnds() {
-        int[] epochs = {3, 4, 4, 5, 5, 6, 6};
-        String keys = "abbbcbb";
+        int[] epochs = {3, 4, 4, 4, 5, 5, 6, 6};
+        String keys = "abbbbcbb";
         for (int i = 0; i < epochs.length; i++) {
             var batch = new BatchBuilder()
                     .append(time.milliseconds(), bytes(keys.substring(i, i + 1)), bytes("v"))
@@ -176,7 +176,7 @@ class LogCleanerTest {
             log().appendAsLeader(batch, epochs[i], AppendOrigin.CLIENT, time.milliseconds());
         }
         assertThat(clean()).isTrue();
-        assertThat(contents()).containsExactly("0:a=v", "4:c=v", "6:b=v");
+        assertThat(contents()).containsExactly("0:a=v", "5:c=v", "7:b=v");
 
         var replica = fixture.log(new TopicIdPartition(new Uuid(8, 9), new TopicPartition("replica", 0)));
         replica.appendAsFollower(LogFixture.bytes(log(), 0, epochs.length));
@@ -184,7 +184,8 @@ class LogCleanerTest {
         assertThat(replica.leaderEpochs()).isEqualTo(log().leaderEpochs());
         assertThat(LogFixture.batches(replica))
                 .extracting(RecordBatch::baseOffset)
-                .containsExactly(0L, 1L, 3L, 4L, 5L, 6L);
+                .containsExactly(0L, 1L, 3L, 4L, 5L, 6L, 7L);
+        assertThat(replica.provenEndOfEpoch(4, 4)).isEqualTo(4);
     }
 
     @Test
@@ -209,7 +210,7 @@ class LogCleanerTest {
         write("a", "1");
         // As Kafka leaves a log: epoch 4 starts at offset 1, and its first remaining batch is at 2.
         log().beginEpoch(4);
-        int[] epochs = {4, 4, 5};
+        int[] epochs = {4, 4, 4, 5};
         for (int i = 0; i < epochs.length; i++) {
             var batch = new BatchBuilder()
                     .append(time.milliseconds(), bytes("b"), bytes("v"))
@@ -220,10 +221,10 @@ class LogCleanerTest {
 
         assertThat(clean()).isTrue();
 
-        assertThat(contents()).containsExactly("0:a=1", "4:b=v");
+        assertThat(contents()).containsExactly("0:a=1", "5:b=v");
         assertThat(LogFixture.batches(log()))
                 .extracting(RecordBatch::baseOffset)
-                .containsExactly(0L, 2L, 4L);
+                .containsExactly(0L, 2L, 4L, 5L);
     }
 
     @Test
