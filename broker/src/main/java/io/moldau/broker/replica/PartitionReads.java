@@ -131,7 +131,7 @@ final class PartitionReads {
     /// last epoch were either compacted here or never committed, so it keeps only what it knows to be committed.
     private long confirmedEnd(FollowerFetch fetch, int leaderEpoch) {
         int epoch = fetch.lastFetchedEpoch();
-        if (epoch < 0 || epoch >= leaderEpoch || fetch.highWatermark() >= fetch.offset()) {
+        if (epoch < 0 || epoch >= leaderEpoch) {
             return fetch.offset();
         }
         long end = log.endOffsetForEpoch(epoch).offset();
@@ -139,7 +139,11 @@ final class PartitionReads {
         if (end < fetch.offset() || end == log.leaderEpochs().startOffsetOf(leaderEpoch)) {
             return fetch.offset();
         }
-        return Math.max(log.provenEndOfEpoch(epoch, end), fetch.highWatermark());
+        // Compaction keeps an epoch's last batch, so a gap at a moved log start belongs to the first known epoch. That
+        // also holds after an unclean election, when the follower's high watermark proves nothing.
+        long start = log.view().localLogStartOffset();
+        long committed = start > 0 && log.epochForOffset(end - 1) < 0 ? start : fetch.highWatermark();
+        return committed >= fetch.offset() ? committed : Math.max(committed, log.provenEndOfEpoch(epoch, end));
     }
 
     /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
+import io.moldau.common.hazard.Hazard;
 import io.moldau.wire.record.BatchBuilder;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +50,22 @@ class CompactedEpochsTest {
 
         assertThat(broker(1).values()).containsExactly("committed", "compacted elsewhere", "kept", "last");
         assertThat(broker(1).hazards.all()).isEmpty();
+    }
+
+    @Test
+    void afterAnUncleanElectionItCopiesAsideAndTruncatesWhatIsInAGapAtTheLogStart() {
+        theFirstLeaderWritesOneRecordToBoth();
+        lead(1);
+        List.of("x1", "x2", "x3").forEach(broker(1)::produce);
+        cluster.settle();
+        assertThat(broker(1).partition().highWatermark()).isEqualTo(4);
+        theSecondLeadsWithAGapOfFiveOffsets();
+        broker(2).partition().deleteRecordsBefore(2);
+
+        aNewReplicaLeadsAndTheFirstReturns();
+
+        assertThat(broker(1).values()).containsExactly("kept", "last");
+        assertThat(broker(1).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
     }
 
     private void theFirstLeaderWritesOneRecordToBoth() {
