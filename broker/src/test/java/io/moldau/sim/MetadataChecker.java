@@ -155,6 +155,22 @@ final class MetadataChecker {
             cluster.fail(node + " has metadata at " + now.offset() + " that is not committed", null);
         } else if (!now.sameContents(imageAt(now.offset()))) {
             cluster.fail(node + " has other metadata at " + now.offset() + " than was committed", null);
+        } else if (before != null) {
+            noteRemovalsSeenLate(node, before, now);
+        }
+    }
+
+    /// A node that lags opens a replica whose removal is already committed, and deletes it when it gets that far.
+    private void noteRemovalsSeenLate(SimulatedNode node, MetadataImage before, MetadataImage now) {
+        for (TopicImage topic : now.topics().topics()) {
+            topic.partitions().forEach((number, partition) -> {
+                var earlier = before.topics().partition(topic.id(), number);
+                if (earlier != null
+                        && earlier.replicas().contains(node.id())
+                        && !partition.replicas().contains(node.id())) {
+                    noteRemoved(node, topic, number);
+                }
+            });
         }
     }
 
@@ -163,10 +179,14 @@ final class MetadataChecker {
         for (TopicImage topic : old.topics().topics()) {
             topic.partitions().forEach((number, partition) -> {
                 if (!partition.replicas().contains(node.id())) {
-                    var id = new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), number));
-                    cluster.checks().logs().mirror(node.id(), id).takenAway();
+                    noteRemoved(node, topic, number);
                 }
             });
         }
+    }
+
+    private void noteRemoved(SimulatedNode node, TopicImage topic, int partition) {
+        var id = new TopicIdPartition(topic.id(), new TopicPartition(topic.name(), partition));
+        cluster.checks().logs().mirror(node.id(), id).takenAway();
     }
 }
