@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.testing.Await;
+import io.moldau.wire.record.BatchBuilder;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +31,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TieredStorageTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final String PADDING = "x".repeat(50_000);
+    private static final long AFTER_GAP = 3_000_000_000L;
 
     @TempDir
     Path directory;
@@ -205,6 +211,62 @@ class TieredStorageTest {
         assertThat(offset(OffsetSpec.latest())).isEqualTo(40);
         assertThat(offset(OffsetSpec.earliest())).isZero();
         assertThat(read("read_committed", 40)).hasSize(40).startsWith("k0").endsWith("k39");
+    }
+
+    @Test
+    void aGapAtTheEndOfASegmentCostsNoRecordAtALeaderChange() throws Exception {
+        start(2, List.of(1));
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        alter(topic, "local.retention.bytes", "-2");
+        alter(topic, "remote.log.copy.disable", "true");
+        send("before");
+        reassign(2);
+        await("the next epoch", () -> logOn(2).leaderEpochs().latestEpoch() > 0);
+        // Kafka's compaction leaves such gaps. Here only one beyond the reach of the segment makes the log roll there.
+        PartitionLog log = logOn(2);
+        log.appendAsFollower(new BatchBuilder()
+                .baseOffset(AFTER_GAP)
+                .partitionLeaderEpoch(log.leaderEpochs().latestEpoch())
+                .build());
+        send("after");
+        reassign(1, 2);
+        elect(1);
+        assertThat(logOn(1).epochForOffset(AFTER_GAP - 1)).isLessThan(log.epochForOffset(AFTER_GAP - 1));
+
+        alter(topic, "remote.log.copy.disable", "false");
+        await("the upload", () -> offset(OffsetSpec.latestTiered()) >= 0);
+        assertThat(offset(OffsetSpec.latestTiered()))
+                .as("the last offset in the tier")
+                .isZero();
+        reassign(2, 1);
+        elect(2);
+
+        assertThat(offset(OffsetSpec.latest())).isEqualTo(AFTER_GAP + 2);
+        assertThat(read("read_uncommitted", AFTER_GAP + 2)).containsExactly("before", "after");
+    }
+
+    private void send(String key) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", key, PADDING)).get();
+        }
+    }
+
+    private PartitionLog logOn(int node) {
+        return Objects.requireNonNull(
+                cluster.node(node).logDirs().get(new io.moldau.common.TopicPartition("orders", 0)));
+    }
+
+    private void elect(int preferred) throws Exception {
+        admin.electLeaders(ElectionType.PREFERRED, Set.of(ORDERS)).partitions().get();
+        await("leader " + preferred, () -> {
+            var topics = admin.describeTopics(List.of("orders")).allTopicNames().get();
+            var leader =
+                    topics.values().iterator().next().partitions().getFirst().leader();
+            return leader != null && leader.id() == preferred;
+        });
     }
 
     private Path store() {

@@ -28,7 +28,7 @@ final class EpochEnds {
                 throw new ClosedChannelException();
             }
             try {
-                found = inSegment(segment, log.sizeOf(i), epoch, end, segment.headers(scratch));
+                found = inSegment(log, i, epoch, end, segment.headers(scratch));
             } finally {
                 segment.release();
             }
@@ -36,8 +36,9 @@ final class EpochEnds {
         return Math.min(end, Math.max(found, log.view().localLogStartOffset()));
     }
 
-    private static long inSegment(LogSegment segment, int size, int epoch, long end, BatchHeader header)
-            throws IOException {
+    private static long inSegment(LogState log, int index, int epoch, long end, BatchHeader header) throws IOException {
+        LogSegment segment = log.segments()[index];
+        int size = log.sizeOf(index);
         long found = NO_BATCH;
         int position = segment.indexedPositionAtOrBefore(end - 1, size, header);
         while (header.moveTo(position, size)
@@ -47,7 +48,11 @@ final class EpochEnds {
             position = header.nextPosition();
         }
         // Corruption must not look like a gap: a follower may have the only intact copy.
-        boolean intact = position == size || (header.moveTo(position, size) && header.leaderEpoch() > epoch);
+        boolean intact = position == size
+                || (header.moveTo(position, size)
+                        && header.leaderEpoch() > epoch
+                        && header.baseOffset() >= end
+                        && header.lastOffset() < log.endOf(index));
         return intact ? found : end;
     }
 }

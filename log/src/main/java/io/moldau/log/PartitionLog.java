@@ -19,6 +19,7 @@ import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -311,6 +312,11 @@ public final class PartitionLog implements ScrubbedLog {
     /// @param end from [#endOffsetForEpoch]
     public long provenEndOfEpoch(int epoch, long end) {
         return reader.provenEndOfEpoch(epoch, end);
+    }
+
+    /// Whether compaction has left no batch from `offset` to `end`, exclusive. False if a header there is corrupt.
+    public boolean isGap(long offset, long end) {
+        return reader.provenEndOfEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH, end) <= offset;
     }
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.

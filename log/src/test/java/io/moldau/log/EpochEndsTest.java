@@ -55,6 +55,7 @@ class EpochEndsTest {
         storage.flipBit(DIRECTORY.resolve("topic-0/00000000000000000000.log"), 8L * (lastOfEpoch + field));
 
         assertThat(provenEnd(0)).isEqualTo(2);
+        assertThat(log.isGap(1, 2)).isFalse();
     }
 
     private long provenEnd(int epoch) {

@@ -237,6 +237,10 @@ final class PartitionReads {
         long from = known != null && known.applies(offset, upTo, epoch) ? known.next() : offset;
         while (from < log.view().localLogStartOffset() || from == offset) {
             PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation);
+            if (read == null) {
+                long local = Math.max(from, log.view().localLogStartOffset());
+                return readHere(local, maxBytes, atLeastOne, isolation, skipsEmpty);
+            }
             long next = skipsEmpty ? TierSkip.endIfAllEmpty(read.records()) : -1;
             if (next <= from || next >= upTo) {
                 return read;

@@ -38,11 +38,16 @@ public record PartitionTier(Partition partition) {
     }
 
     /// A read below the local log start offset. It is empty while the records are downloaded.
-    PartitionRead.Data read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
+    ///
+    /// @return null if the tier has only a gap from that offset on
+    PartitionRead.@Nullable Data read(long offset, int maxBytes, boolean atLeastOne, FetchIsolation isolation) {
         long committed = partition.highWatermark();
         LogView view = partition.log().view();
         long stable = view.lastStableOffset(committed);
         RemoteLog.Batches found = remote().read(partition, pointer(), offset, maxBytes, atLeastOne);
+        if (found != null && found.records().sizeInBytes() == 0) {
+            return null;
+        }
         boolean onlyCommitted = isolation == FetchIsolation.LAST_STABLE_OFFSET;
         List<AbortedTransaction> aborted = found == null ? List.of() : found.aborted();
         return new PartitionRead.Data(
@@ -86,8 +91,14 @@ public record PartitionTier(Partition partition) {
         LogView view = partition.log().view();
         return tier.hasRecords()
                 && view.localLogStartOffset() < tier.endOffset()
-                && (view.logEndOffset() < tier.endOffset()
-                        || partition.log().epochForOffset(tier.endOffset() - 1) != tier.endEpoch());
+                && (view.logEndOffset() < tier.endOffset() || hasOtherEpochAtEnd(tier));
+    }
+
+    /// In a gap that compaction left, a replica that copied the log may know another epoch than the original.
+    private boolean hasOtherEpochAtEnd(TierPointer tier) {
+        long last = tier.endOffset() - 1;
+        return partition.log().epochForOffset(last) != tier.endEpoch()
+                && !partition.log().isGap(last, tier.endOffset());
     }
 
     /// Replaces a follower's log by an empty one at the tier's end.

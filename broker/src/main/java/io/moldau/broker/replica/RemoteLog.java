@@ -17,7 +17,8 @@ public interface RemoteLog {
 
     /// Never waits.
     ///
-    /// @return null while they are downloaded; the partition's watchers hear of the end of that
+    /// @return null while they are downloaded; the partition's watchers hear of the end of that. No bytes if
+    ///     the tier ends with a gap that holds the offset
     @Nullable
     Batches read(Partition partition, TierPointer tier, long offset, int maxBytes, boolean atLeastOne);
 

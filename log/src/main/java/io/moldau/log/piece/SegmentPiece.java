@@ -48,8 +48,9 @@ public record SegmentPiece(ObjectContent records, PieceIndex index) {
                 }
             }
         };
-        long end = log.endOf(index);
-        var chunks = Pieces.scan(records, segment.baseOffset(), end, chunkBytes);
+        var chunks = Pieces.scan(records, segment.baseOffset(), log.endOf(index), chunkBytes);
+        // Kafka leaves gaps at the end of a segment. Replicas need not agree on the leader epoch of an offset there.
+        long end = chunks.isEmpty() ? log.endOf(index) : chunks.getLast().endOffset();
         byte[] producers = log.producerSnapshotBefore(index + 1);
         var snapshot =
                 ByteBuffer.wrap(isIntact(producers) ? producers : rebuiltProducers(log, index, offset, previous));

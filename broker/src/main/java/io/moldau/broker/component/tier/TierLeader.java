@@ -161,7 +161,7 @@ final class TierLeader {
         }
         int last = log.segments().size() - 1;
         int index = 0;
-        while (index < last && log.endOf(index) <= from) {
+        while (index < last && (log.endOf(index) <= from || partition.log().isGap(from, log.endOf(index)))) {
             index++;
         }
         if (settings.copying()

@@ -18,6 +18,7 @@ import io.moldau.log.store.ObjectStore;
 import io.moldau.log.store.StoreException;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
+import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.protocol.MalformedMessageException;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
@@ -106,6 +107,10 @@ public final class TierReader implements RemoteLog {
                     }
                 }
                 return found;
+            }
+            // Earlier releases ended a piece with its segment, also where Kafka had left a gap there.
+            if (offset < index.endOffset() && index.endOffset() == tier.endOffset()) {
+                return new Batches(HeapRecords.empty(), List.of());
             }
         }
         throw new ApiException(
