@@ -59,7 +59,7 @@ class LogDirsTest {
         var batch = new BatchBuilder()
                 .append(time.milliseconds(), null, new byte[10])
                 .build();
-        log.appendAsLeader(batch, 1, AppendOrigin.CLIENT, time.milliseconds());
+        log.appendAsLeader(batch, Math.max(1, log.view().latestEpoch()), AppendOrigin.CLIENT, time.milliseconds());
     }
 
     @Test
