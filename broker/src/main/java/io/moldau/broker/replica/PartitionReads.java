@@ -128,7 +128,8 @@ final class PartitionReads {
     }
 
     /// Up to where a follower whose epochs agree with this log may keep its records. Those in a gap at the end of its
-    /// last epoch were either compacted here or never committed, so it keeps only what it knows to be committed.
+    /// last epoch, above its high watermark, were either compacted here or never committed. It then fetches the
+    /// whole log again: without a tombstone or a marker among them, its earlier records would mean something else.
     private long confirmedEnd(FollowerFetch fetch, int leaderEpoch) {
         int epoch = fetch.lastFetchedEpoch();
         if (epoch < 0 || epoch >= leaderEpoch) {
@@ -143,7 +144,9 @@ final class PartitionReads {
         // also holds after an unclean election, when the follower's high watermark proves nothing.
         long start = log.view().localLogStartOffset();
         long committed = start > 0 && log.epochForOffset(end - 1) < 0 ? start : fetch.highWatermark();
-        return committed >= fetch.offset() ? committed : Math.max(committed, log.provenEndOfEpoch(epoch, end));
+        return committed >= fetch.offset() || log.provenEndOfEpoch(epoch, end) >= fetch.offset()
+                ? fetch.offset()
+                : start;
     }
 
     /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.

@@ -40,9 +40,21 @@ class CompactedEpochsTest {
     }
 
     @Test
+    void itKeepsNoRecordWhoseTombstoneItWouldHaveToTruncate() {
+        theFirstLeaderWritesOneRecordToBoth();
+        List.of("deleted", "its tombstone").forEach(broker(1)::produce);
+        broker(1).partition().log().setHighWatermark(2);
+        theSecondLeadsWithAGapOfFiveOffsets();
+
+        aNewReplicaLeadsAndTheFirstReturns();
+
+        assertThat(broker(1).values()).containsExactly("committed", "kept", "last");
+    }
+
+    @Test
     void itKeepsTheRecordsInAGapThatAreBelowItsHighWatermark() {
         theFirstLeaderWritesOneRecordToBoth();
-        List.of("compacted elsewhere", "x2", "x3").forEach(broker(1)::produce);
+        broker(1).produce("compacted elsewhere");
         broker(1).partition().log().setHighWatermark(2);
         theSecondLeadsWithAGapOfFiveOffsets();
 
