@@ -5,6 +5,7 @@ import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -484,6 +485,7 @@ public final class FutureLog {
                     left.remove(base);
                 }
                 writeEpochs(epochs);
+                SegmentGaps.copy(storage, log.directory(), directory);
                 LogMoves.write(storage, directory, number);
                 forceUnfinished();
                 storage.syncDirectory(directory);

@@ -135,7 +135,8 @@ class FileFormatsTest {
         assertThat(written.stream().flatMap(name -> FileFormat.of(name).stream()))
                 .as("formats that this test makes a node write")
                 // A single node knows no other controllers: see StoredControllersTest.
-                .containsAll(EnumSet.complementOf(EnumSet.of(FileFormat.CONTROLLERS)));
+                // Only a log that Kafka compacted has gaps between segments: see SegmentGapsTest.
+                .containsAll(EnumSet.complementOf(EnumSet.of(FileFormat.CONTROLLERS, FileFormat.SEGMENT_GAPS)));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ProducerMemory;
+import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
@@ -48,6 +49,7 @@ public final class LogLoader {
     private final TreeSet<Long> snapshots = new TreeSet<>();
     private long bytesScanned;
     private long bytesCut;
+    private long gapsUpTo;
     private boolean namesChanged;
     private boolean abortedAreKnown;
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
@@ -127,6 +129,7 @@ public final class LogLoader {
     private LoadedLog settle() throws IOException {
         PartitionMetadataFile.check(storage, directory, topicId, known.gapsAreLosses());
         openSegments();
+        gapsUpTo = segments.size() > 1 ? SegmentGaps.read(storage, directory) : 0;
         refuseIfFilesAreMissing();
         if (segments.isEmpty()) {
             return new LoadedLog(
@@ -161,6 +164,9 @@ public final class LogLoader {
             // DeleteRecords reached further than what survived; the records that are left are gone by its word.
             endOffset = logStartOffset;
             startAgainAt(logStartOffset);
+        }
+        if (!known.gapsAreLosses()) {
+            rememberAdoptedGaps();
         }
         var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
         var producers = walk.producers.finish(endOffset);
@@ -207,9 +213,7 @@ public final class LogLoader {
                     + "', but it had records from offset " + known.logStartOffset()
                     + " on: a segment file before it is missing. " + REMEDY);
         }
-        if (known.gapsAreLosses()) {
-            refuseGaps();
-        }
+        long lastGap = known.gapsAreLosses() ? refuseGaps() : 0;
         if (known.clean() && known.sizeInBytes() >= 0) {
             long size = 0;
             for (var segment : segments) {
@@ -222,23 +226,70 @@ public final class LogLoader {
             }
         }
         refuseOtherSegments();
+        rememberGapsUpTo(lastGap);
     }
 
-    private void refuseGaps() throws IOException {
+    /// @return the base offset of the last segment after a gap that is no loss, 0 if there is none
+    private long refuseGaps() throws IOException {
+        long lastGap = 0;
         for (int i = 0; i + 1 < segments.size(); i++) {
             var segment = segments.get(i);
             var next = segments.get(i + 1);
             if (!known.clean() && next.baseOffset() > checkFrom()) {
                 // What was lost there, recovery finds out.
-                return;
+                break;
             }
-            if (segment.canHold(next.baseOffset())
-                    && next.baseOffset() > known.logStartOffset()
-                    && segment.endOffsetIfWhole(scratch) != next.baseOffset()) {
+            if (!segment.canHold(next.baseOffset()) || next.baseOffset() <= known.logStartOffset()) {
+                continue;
+            }
+            long end = segment.endOffsetIfWhole(scratch);
+            if (end >= 0 && end < next.baseOffset() && isHarmlessGapBefore(next)) {
+                lastGap = next.baseOffset();
+            } else if (end != next.baseOffset()) {
                 throw new CorruptLogException("'" + segment.path() + "' does not end with offset "
                         + (next.baseOffset() - 1) + ", where '" + next.path()
                         + "' continues: it is corrupt, or a file between them is missing. " + REMEDY);
             }
+        }
+        return lastGap;
+    }
+
+    /// Earlier releases did not note Kafka's gaps. The digest then shows whether these are still the adopted files.
+    private boolean isHarmlessGapBefore(LogSegment next) throws IOException {
+        var digest = known.digest();
+        return next.baseOffset() <= gapsUpTo
+                || (known.mayHaveGaps()
+                        && digest != null
+                        && digest.sealed() != LogDigest.SEALED_UNKNOWN
+                        && next.baseOffset() <= digest.activeBaseOffset()
+                        && wasRolledByKafka(next));
+    }
+
+    private boolean wasRolledByKafka(LogSegment segment) throws IOException {
+        if (!snapshots.contains(segment.baseOffset())) {
+            return false;
+        }
+        byte[] snapshot =
+                storage.readAll(SegmentFiles.path(directory, segment.baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT));
+        return ProducerSnapshot.isIntact(snapshot)
+                && ProducerSnapshot.owner(snapshot).isEmpty();
+    }
+
+    /// Once an adopted log has been fsynced, gaps count as losses.
+    private void rememberAdoptedGaps() throws IOException {
+        for (int i = segments.size() - 1; i > 0; i--) {
+            long base = segments.get(i).baseOffset();
+            if (segments.get(i - 1).endOffsetIfWhole(scratch) != base) {
+                rememberGapsUpTo(base);
+                return;
+            }
+        }
+    }
+
+    private void rememberGapsUpTo(long baseOffset) throws IOException {
+        if (baseOffset > gapsUpTo) {
+            SegmentGaps.write(storage, directory, baseOffset);
+            gapsUpTo = baseOffset;
         }
     }
 
@@ -446,6 +497,7 @@ public final class LogLoader {
             segment = segments.get(i);
             if (known.gapsAreLosses()
                     && segment.baseOffset() != walk.nextOffset
+                    && (segment.baseOffset() > gapsUpTo || segment.baseOffset() < walk.nextOffset)
                     && before.canHold(segment.baseOffset())) {
                 refuseIfShort(walk.nextOffset, before, before.sizeInBytes());
                 LOG.warn("Records are missing before a segment file={} end={}", segment.path(), walk.nextOffset);

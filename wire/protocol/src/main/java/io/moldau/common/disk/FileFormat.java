@@ -22,6 +22,8 @@ public enum FileFormat {
     /// Written from level 2 on.
     METADATA_COPY("moldau-metadata-copy(\\.before-recovery)?", 1),
     LOG_MOVES("moldau-moves", 1, 1),
+    /// Written at every level: earlier releases ignore it.
+    SEGMENT_GAPS("moldau-gaps", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
     QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6),

@@ -1,0 +1,96 @@
+package io.moldau.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.log.LogFixture;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.producer.ProducerStates;
+import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
+import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.Record;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// A log in which Apache Kafka's compaction removed the end of a segment, after its first start here.
+@StagesFaults
+class SegmentGapsTest {
+
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path FOLDER = DIRECTORY.resolve("topic-0");
+
+    private final MockTime time = new MockTime();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+    private final LogFixture fixture;
+
+    SegmentGapsTest() throws IOException {
+        storage.createDirectories(FOLDER);
+        PartitionMetadataFile.check(storage, FOLDER, LogFixture.PARTITION.topicId(), false);
+        for (long offset : new long[] {0, 5, 6}) {
+            ByteBuffer batch = new BatchBuilder()
+                    .baseOffset(offset)
+                    .partitionLeaderEpoch(LogFixture.EPOCH)
+                    .append(time.milliseconds(), new byte[1], new byte[1])
+                    .build();
+            byte[] bytes = new byte[batch.remaining()];
+            batch.get(bytes);
+            storage.replace(segment(offset), bytes, true);
+        }
+        storage.replace(
+                SegmentFiles.path(FOLDER, 5, SegmentFiles.PRODUCER_SNAPSHOT),
+                ProducerSnapshot.withoutOwner(new ProducerStates()),
+                true);
+        storage.syncDirectory(DIRECTORY);
+        storage.syncDirectory(Path.of("/"));
+        fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().close();
+    }
+
+    @Test
+    void itOpensAfterACleanStop() {
+        assertThat(offsetsAfterRestart()).containsExactly(0L, 5L, 6L, 7L);
+    }
+
+    @Test
+    void itOpensAfterAPowerLoss() {
+        fixture.reopen();
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(offsetsAfterRestart()).containsExactly(0L, 5L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void itOpensIfAnEarlierReleaseAdoptedIt() throws IOException {
+        Path gaps = FOLDER.resolve("moldau-gaps");
+        storage.delete(gaps);
+
+        assertThat(offsetsAfterRestart()).containsExactly(0L, 5L, 6L, 7L);
+        assertThat(storage.readAll(gaps)).asString().isEqualTo("version=1\noffset=5\n");
+    }
+
+    @Test
+    void aMissingSegmentIsStillRefused() throws IOException {
+        storage.delete(segment(5));
+
+        assertThatThrownBy(this::offsetsAfterRestart).hasMessageContaining("corrupt");
+    }
+
+    private List<Long> offsetsAfterRestart() {
+        return LogFixture.records(fixture.reopen()).stream().map(Record::offset).toList();
+    }
+
+    private static Path segment(long baseOffset) {
+        return SegmentFiles.path(FOLDER, baseOffset, SegmentFiles.LOG);
+    }
+}
