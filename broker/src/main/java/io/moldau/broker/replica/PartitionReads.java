@@ -140,13 +140,16 @@ final class PartitionReads {
         if (end < fetch.offset() || end == log.leaderEpochs().startOffsetOf(leaderEpoch)) {
             return fetch.offset();
         }
-        // Compaction keeps an epoch's last batch, so a gap at a moved log start belongs to the first known epoch. That
-        // also holds after an unclean election, when the follower's high watermark proves nothing.
         long start = log.view().localLogStartOffset();
-        long committed = start > 0 && log.epochForOffset(end - 1) < 0 ? start : fetch.highWatermark();
-        return committed >= fetch.offset() || log.provenEndOfEpoch(epoch, end) >= fetch.offset()
-                ? fetch.offset()
-                : start;
+        boolean committed = fetch.highWatermark() >= fetch.offset();
+        boolean atMovedStart = start > 0 && log.epochForOffset(end - 1) == log.epochForOffset(start);
+        if (committed && !atMovedStart) {
+            return fetch.offset();
+        }
+        // Compaction keeps an epoch's last batch, so a gap from a moved log start on belongs to the next epoch. That
+        // also holds after an unclean election, when the follower's high watermark proves nothing.
+        long proven = log.provenEndOfEpoch(epoch, end);
+        return proven >= fetch.offset() || (committed && proven > start) ? fetch.offset() : start;
     }
 
     /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.

@@ -64,13 +64,19 @@ class CompactedEpochsTest {
         assertThat(broker(1).hazards.all()).isEmpty();
     }
 
-    @Test
-    void afterAnUncleanElectionItCopiesAsideAndTruncatesWhatIsInAGapAtTheLogStart() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterAnUncleanElectionItCopiesAsideAndTruncatesWhatIsInAGapAtTheLogStart(boolean nextLeaderHadThemToo) {
         theFirstLeaderWritesOneRecordToBoth();
         lead(1);
         List.of("x1", "x2", "x3").forEach(broker(1)::produce);
         cluster.settle();
         assertThat(broker(1).partition().highWatermark()).isEqualTo(4);
+        if (nextLeaderHadThemToo) {
+            broker(3).restart();
+            cluster.pass(600);
+            broker(3).crash(false);
+        }
         theSecondLeadsWithAGapOfFiveOffsets();
         broker(2).partition().deleteRecordsBefore(2);
 
