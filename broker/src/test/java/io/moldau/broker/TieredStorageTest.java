@@ -245,6 +245,24 @@ class TieredStorageTest {
         assertThat(read("read_uncommitted", AFTER_GAP + 2)).containsExactly("before", "after");
     }
 
+    @Test
+    void aCorruptTieredLogLeavesTheNodeRunning() throws Exception {
+        start(1, List.of(1));
+        alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "local.retention.bytes", "-2");
+        write(6);
+        await("uploads", () -> offset(OffsetSpec.latestTiered()) > 30);
+        Path firstSegment = logOn(1).directory().resolve("00000000000000000000.log");
+        cluster.stop(1);
+        Files.delete(firstSegment);
+
+        cluster.begin(1);
+
+        admin.createTopics(List.of(new NewTopic("other", 1, (short) 1))).all().get();
+        var other = new TopicPartition("other", 0);
+        var end = admin.listOffsets(Map.of(other, OffsetSpec.latest())).partitionResult(other);
+        assertThat(end.get().offset()).isZero();
+    }
+
     private void send(String key) throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),

@@ -260,7 +260,7 @@ public final class Partition {
             raise(state.onDurable(flushes.durableEnd()));
             isr.proposeExpansion(state);
         } else {
-            if (topicSettings.tier().enabled() && tier().conflicts()) {
+            if (topicSettings.tier().enabled() && tier().mayConflict()) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 deferredElection = registration;
                 return;

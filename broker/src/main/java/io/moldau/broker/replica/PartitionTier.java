@@ -6,6 +6,7 @@ import io.moldau.common.Errors;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
+import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.List;
@@ -87,6 +88,18 @@ public record PartitionTier(Partition partition) {
         return conflicts(pointer());
     }
 
+    /// As [#conflicts], but true while the log cannot be read. The tier's task retries the election and logs the cause.
+    boolean mayConflict() {
+        try {
+            return conflicts();
+        } catch (ApiException _) {
+            return true;
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            return true;
+        }
+    }
+
     private boolean conflicts(TierPointer tier) {
         LogView view = partition.log().view();
         return tier.hasRecords()
@@ -110,7 +123,15 @@ public record PartitionTier(Partition partition) {
         boolean onlyEpochs = view.localLogStartOffset() == tier.endOffset()
                 && view.logEndOffset() == tier.endOffset()
                 && view.latestEpoch() >= 0;
-        if (remote == null || !tier.hasRecords() || !(onlyEpochs || conflicts(tier))) {
+        boolean outdated;
+        try {
+            outdated = onlyEpochs || conflicts(tier);
+        } catch (ApiException | StorageException e) {
+            callback.done(
+                    new FollowerOutcome.Failed(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(e.getMessage())));
+            return;
+        }
+        if (remote == null || !tier.hasRecords() || !outdated) {
             callback.done(new FollowerOutcome.Failed(
                     Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
                     "this broker has no store, or does not know the tier's end yet"));
