@@ -242,10 +242,12 @@ final class PartitionReads {
         TierSkip known = skipsEmpty ? tierSkip : null;
         long from = known != null && known.applies(offset, upTo, epoch) ? known.next() : offset;
         while (from < log.view().localLogStartOffset() || from == offset) {
+            // Before the read, so that it is not the end of a piece that was uploaded since.
+            long tierEnd = partition.tier().pointer().endOffset();
             PartitionRead.Data read = partition.tier().read(from, maxBytes, atLeastOne, isolation);
             if (read == null) {
-                long local = Math.max(from, log.view().localLogStartOffset());
-                return readHere(local, maxBytes, atLeastOne, isolation, skipsEmpty);
+                long afterGap = Math.min(tierEnd, log.view().localLogStartOffset());
+                return readHere(Math.max(from, afterGap), maxBytes, atLeastOne, isolation, skipsEmpty);
             }
             long next = skipsEmpty ? TierSkip.endIfAllEmpty(read.records()) : -1;
             if (next <= from || next >= upTo) {
