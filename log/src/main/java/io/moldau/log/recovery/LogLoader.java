@@ -239,16 +239,14 @@ public final class LogLoader {
                 // What was lost there, recovery finds out.
                 break;
             }
-            if (!segment.canHold(next.baseOffset()) || next.baseOffset() <= known.logStartOffset()) {
+            if (!mustMeet(segment, next)) {
                 continue;
             }
             long end = segment.endOffsetIfWhole(scratch);
             if (end >= 0 && end < next.baseOffset() && isHarmlessGapBefore(next)) {
                 lastGap = next.baseOffset();
             } else if (end != next.baseOffset()) {
-                throw new CorruptLogException("'" + segment.path() + "' does not end with offset "
-                        + (next.baseOffset() - 1) + ", where '" + next.path()
-                        + "' continues: it is corrupt, or a file between them is missing. " + REMEDY);
+                throw gapBetween(segment, next);
             }
         }
         return lastGap;
@@ -266,24 +264,43 @@ public final class LogLoader {
     }
 
     private boolean wasRolledByKafka(LogSegment segment) throws IOException {
-        if (!snapshots.contains(segment.baseOffset())) {
-            return false;
-        }
-        byte[] snapshot =
-                storage.readAll(SegmentFiles.path(directory, segment.baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT));
+        byte[] snapshot = snapshotBefore(segment);
         return ProducerSnapshot.isIntact(snapshot)
                 && ProducerSnapshot.owner(snapshot).isEmpty();
     }
 
+    private byte[] snapshotBefore(LogSegment segment) throws IOException {
+        Path file = SegmentFiles.path(directory, segment.baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT);
+        return storage.exists(file) ? storage.readAll(file) : new byte[0];
+    }
+
     /// Once an adopted log has been fsynced, gaps count as losses.
     private void rememberAdoptedGaps() throws IOException {
-        for (int i = segments.size() - 1; i > 0; i--) {
-            long base = segments.get(i).baseOffset();
-            if (segments.get(i - 1).endOffsetIfWhole(scratch) != base) {
-                rememberGapsUpTo(base);
-                return;
+        long lastGap = 0;
+        for (int i = 0; i + 1 < segments.size(); i++) {
+            var segment = segments.get(i);
+            var next = segments.get(i + 1);
+            if (next.baseOffset() > gapsUpTo
+                    && mustMeet(segment, next)
+                    && segment.endOffsetIfWhole(scratch) != next.baseOffset()) {
+                // A log whose journal was lost looks adopted too, but Kafka's snapshots have no owner.
+                if (ProducerSnapshot.owner(snapshotBefore(next)).isPresent()) {
+                    throw gapBetween(segment, next);
+                }
+                lastGap = next.baseOffset();
             }
         }
+        rememberGapsUpTo(lastGap);
+    }
+
+    private boolean mustMeet(LogSegment segment, LogSegment next) {
+        return segment.canHold(next.baseOffset()) && next.baseOffset() > known.logStartOffset();
+    }
+
+    private static CorruptLogException gapBetween(LogSegment segment, LogSegment next) {
+        return new CorruptLogException("'" + segment.path() + "' does not end with offset "
+                + (next.baseOffset() - 1) + ", where '" + next.path()
+                + "' continues: it is corrupt, or a file between them is missing. " + REMEDY);
     }
 
     private void rememberGapsUpTo(long baseOffset) throws IOException {

@@ -86,6 +86,24 @@ class SegmentGapsTest {
         assertThatThrownBy(this::offsetsAfterRestart).hasMessageContaining("corrupt");
     }
 
+    @Test
+    void aLostJournalDoesNotMakeOurMissingSegmentAGap() throws IOException {
+        fixture.reopen();
+        for (int i = 0; i < 2; i++) {
+            fixture.log().roll();
+            fixture.append(fixture.batch(1));
+        }
+        fixture.dirs().close();
+        storage.delete(segment(8));
+        for (String name : storage.list(DIRECTORY)) {
+            if (name.startsWith("moldau-log-")) {
+                storage.delete(DIRECTORY.resolve(name));
+            }
+        }
+
+        assertThatThrownBy(this::offsetsAfterRestart).hasMessageContaining("a file between them is missing");
+    }
+
     private List<Long> offsetsAfterRestart() {
         return LogFixture.records(fixture.reopen()).stream().map(Record::offset).toList();
     }
