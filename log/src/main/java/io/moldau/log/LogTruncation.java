@@ -6,6 +6,7 @@ import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ final class LogTruncation {
             }
             long end = offset < view.localLogStartOffset() ? offset : batchBaseAt(offset);
             if (end > view.localLogStartOffset()) {
-                end = Math.max(view.localLogStartOffset(), endBelow(end));
+                end = endBelow(end);
             }
             beforeCut(end);
             if (end <= view.localLogStartOffset()) {
@@ -111,24 +112,11 @@ final class LogTruncation {
     /// Where the last batch below `end` ends. Compaction may have left a hole there, and a log must not end in one: the
     /// next start could not tell it from a loss.
     private long endBelow(long end) throws IOException {
-        var state = content.state();
-        int i = state.floor(end - 1);
-        if (i < 0) {
-            return end;
-        }
-        var segment = state.segments()[i];
-        int size = segment.sizeInBytes();
-        var scratch = environment.scratch().get();
-        int position = segment.positionOf(end - 1, size, scratch);
-        var header = new BatchHeader(segment.file(), scratch);
-        if (position >= 0 && header.moveTo(position, size) && header.baseOffset() < end) {
-            return end;
-        }
-        long below = segment.baseOffset();
-        for (int at = 0; header.moveTo(at, size) && header.lastOffset() < end; at = header.nextPosition()) {
-            below = header.lastOffset() + 1;
-        }
-        return below;
+        return EpochEnds.proven(
+                content.state(),
+                RecordBatch.NO_PARTITION_LEADER_EPOCH,
+                end,
+                environment.scratch().get());
     }
 
     private void beforeCut(long end) {
