@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import java.io.IOException;
 import java.util.Arrays;
@@ -75,6 +76,10 @@ final class ActiveSegment {
         var old = segments[segments.length - 1];
         if (old.sizeInBytes() == 0 && old.baseOffset() == baseOffset) {
             return old;
+        }
+        if (SegmentGaps.allowsBefore(environment.storage(), home.directory(), baseOffset)) {
+            // The log was truncated below its gaps. A power loss could now leave one here.
+            SegmentGaps.allowUpTo(environment.storage(), home.directory(), old.baseOffset());
         }
         // An empty segment stays too: the journal may name it, and the log may start in it.
         old.becomeInactive();

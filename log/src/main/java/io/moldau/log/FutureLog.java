@@ -485,7 +485,6 @@ public final class FutureLog {
                     left.remove(base);
                 }
                 writeEpochs(epochs);
-                SegmentGaps.copy(storage, log.directory(), directory);
                 LogMoves.write(storage, directory, number);
                 forceUnfinished();
                 storage.syncDirectory(directory);
@@ -559,6 +558,7 @@ public final class FutureLog {
         }
         copySnapshot(demands.newestSnapshot());
         onTarget(() -> {
+            SegmentGaps.copy(storage, log.directory(), directory);
             if (!epochs.equals(durableEpochs)) {
                 writeEpochs(epochs);
             }

@@ -305,7 +305,7 @@ public final class LogLoader {
 
     private void rememberGapsUpTo(long baseOffset) throws IOException {
         if (baseOffset > gapsUpTo) {
-            SegmentGaps.write(storage, directory, baseOffset);
+            SegmentGaps.allowUpTo(storage, directory, baseOffset);
             gapsUpTo = baseOffset;
         }
     }

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /// The file `moldau-gaps` of a partition: up to which offset a gap between two segments is no loss.
 ///
-/// Apache Kafka's compaction leaves such gaps, and ours does not. Only adopted logs that have one get the file.
+/// Apache Kafka's compaction leaves such gaps, and ours does not. A repair leaves one if its source has compacted the
+/// segment's last batch away. Only logs that have a gap get the file.
 public final class SegmentGaps {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentGaps.class);
@@ -40,9 +41,15 @@ public final class SegmentGaps {
         return 0;
     }
 
-    /// Durable on return.
-    static void write(LogStorage storage, Path directory, long offset) throws IOException {
-        byte[] content = ("version=1\noffset=" + offset + "\n").getBytes(StandardCharsets.US_ASCII);
+    /// Whether a gap before the segment with that base offset is no loss.
+    public static boolean allowsBefore(LogStorage storage, Path directory, long baseOffset) throws IOException {
+        return baseOffset <= read(storage, directory);
+    }
+
+    /// From now on only gaps up to the segment with that base offset are no loss. All earlier segments must be fsynced,
+    /// because recovery no longer notices that one has lost its end. Durable on return.
+    public static void allowUpTo(LogStorage storage, Path directory, long baseOffset) throws IOException {
+        byte[] content = ("version=1\noffset=" + baseOffset + "\n").getBytes(StandardCharsets.US_ASCII);
         storage.replace(directory.resolve(FILE_NAME), content, true);
     }
 
@@ -50,7 +57,7 @@ public final class SegmentGaps {
     public static void copy(LogStorage storage, Path from, Path to) throws IOException {
         long offset = read(storage, from);
         if (offset > 0) {
-            write(storage, to, offset);
+            allowUpTo(storage, to, offset);
         }
     }
 }

@@ -116,7 +116,7 @@ public final class Mending {
                 return Outcome.MENDED;
             }
             try {
-                if (!fetch(damage, segment.sizeInBytes(), mended)) {
+                if (!fetch(damage, mended)) {
                     return Outcome.NOT_TO_BE_HAD;
                 }
             } finally {
@@ -146,7 +146,7 @@ public final class Mending {
         to.publish(to.sizeInBytes() + size);
     }
 
-    private boolean fetch(Damage damage, int segmentSize, LogSegment mended) throws IOException {
+    private boolean fetch(Damage damage, LogSegment mended) throws IOException {
         long next = damage.fromOffset();
         while (next < damage.toOffset()) {
             var fetched = source.fetch(log, next, damage.toOffset());
@@ -154,8 +154,8 @@ public final class Mending {
                 return false;
             }
             if (!fetched.hasRemaining()) {
-                // A segment must end with a batch, or the next start takes what is missing there for lost.
-                return damage.toPosition() < segmentSize;
+                // The source has compacted the rest away.
+                return true;
             }
             int position = mended.sizeInBytes();
             var batches = new RecordBatches(fetched.duplicate());

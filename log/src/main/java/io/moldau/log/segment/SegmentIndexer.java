@@ -57,6 +57,10 @@ final class SegmentIndexer {
         this.indexesLoaded = fresh;
     }
 
+    long nextOffset() {
+        return nextOffset;
+    }
+
     void index(RecordBatch batch, int position, int indexIntervalBytes) {
         index(
                 batch.baseOffset(),

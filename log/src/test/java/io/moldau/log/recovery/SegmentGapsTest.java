@@ -41,10 +41,11 @@ class SegmentGapsTest {
                     .build();
             byte[] bytes = new byte[batch.remaining()];
             batch.get(bytes);
-            storage.replace(segment(offset), bytes, true);
+            // Compaction has also removed the start of the second segment.
+            storage.replace(segment(offset == 5 ? 4 : offset), bytes, true);
         }
         storage.replace(
-                SegmentFiles.path(FOLDER, 5, SegmentFiles.PRODUCER_SNAPSHOT),
+                SegmentFiles.path(FOLDER, 4, SegmentFiles.PRODUCER_SNAPSHOT),
                 ProducerSnapshot.withoutOwner(new ProducerStates()),
                 true);
         storage.syncDirectory(DIRECTORY);
@@ -76,12 +77,12 @@ class SegmentGapsTest {
         storage.delete(gaps);
 
         assertThat(offsetsAfterRestart()).containsExactly(0L, 5L, 6L, 7L);
-        assertThat(storage.readAll(gaps)).asString().isEqualTo("version=1\noffset=5\n");
+        assertThat(storage.readAll(gaps)).asString().isEqualTo("version=1\noffset=4\n");
     }
 
     @Test
     void aMissingSegmentIsStillRefused() throws IOException {
-        storage.delete(segment(5));
+        storage.delete(segment(4));
 
         assertThatThrownBy(this::offsetsAfterRestart).hasMessageContaining("corrupt");
     }
@@ -102,6 +103,30 @@ class SegmentGapsTest {
         }
 
         assertThatThrownBy(this::offsetsAfterRestart).hasMessageContaining("a file between them is missing");
+    }
+
+    @Test
+    void aTruncationIntoTheGapEndsAtTheBatchBeforeIt() {
+        fixture.reopen().truncateTo(5);
+
+        assertThat(fixture.log().logEndOffset()).isOne();
+        fixture.append(fixture.batch(1));
+        fixture.dirs().close();
+        assertThat(offsetsAfterRestart()).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aLossAtOffsetsThatWereWrittenAgainIsNoGap() throws IOException {
+        fixture.reopen().truncateTo(1);
+        fixture.log().flush();
+        byte[] fsynced = storage.readAll(segment(0));
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        storage.overwrite(segment(0), fsynced);
+
+        assertThat(offsetsAfterRestart()).containsExactly(0L);
     }
 
     private List<Long> offsetsAfterRestart() {

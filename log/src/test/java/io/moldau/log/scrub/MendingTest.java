@@ -7,9 +7,12 @@ import io.moldau.common.Errors;
 import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Random;
 
 @StagesFaults
@@ -66,6 +69,44 @@ class MendingTest {
         assertThat(damaged.refused()).as(where).hasSizeBetween(1, 4);
     }
 
+    @Seeds(count = 30)
+    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesAGap(long seed) throws IOException {
+        var random = new Random(seed);
+        var damaged = DamagedLog.contiguous(random);
+        damaged.log().roll();
+        damaged.append(1);
+        if (random.nextBoolean()) {
+            // The repair leaves this segment empty.
+            damaged.log().roll();
+            damaged.append(1);
+        }
+        long lost = damaged.written.lowerKey(damaged.written.lastKey());
+        try (var log = Objects.requireNonNull(damaged.log().pinSegments())) {
+            var segment = log.segments().get(log.segments().size() - 2);
+            damaged.storage.flipBit(segment.path(), segment.sizeInBytes() * 8L - 1);
+        }
+        damaged.written.remove(lost);
+        damaged.time.advanceMillis(WEEK_MS);
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, WEEK_MS)).isTrue();
+        assertThat(damaged.log().damages()).hasSize(1);
+
+        assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
+
+        assertThat(damaged.log().damages()).isEmpty();
+        assertThat(damaged.refused()).isEmpty();
+        switch (random.nextInt(3)) {
+            case 0 -> damaged.fixture.dirs().close();
+            case 1 -> damaged.storage.killProcess();
+            default -> {
+                damaged.log().flush();
+                damaged.storage.cutPower(SimulatedStorage.Unforced.LOST);
+            }
+        }
+        assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
+        assertThat(damaged.refused()).isEmpty();
+    }
+
     @Seeds(count = 60)
     void indexesAreMadeAgain(long seed) {
         var random = new Random(seed);
@@ -120,7 +161,7 @@ class MendingTest {
         if (random.nextBoolean()) {
             damaged.storage.killProcess();
         } else {
-            damaged.storage.cutPower(io.moldau.log.storage.SimulatedStorage.Unforced.RANDOM);
+            damaged.storage.cutPower(SimulatedStorage.Unforced.RANDOM);
         }
         damaged.fixture.reopen();
         try {
