@@ -189,7 +189,7 @@ final class FollowerAppends {
         }
     }
 
-    void truncateAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
+    void truncateAsFollower(FollowerTerm term, long offset, long confirmedEnd, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
             if (offset < partition.highWatermark()) {
                 LOG.warn(
@@ -201,7 +201,7 @@ final class FollowerAppends {
                         term.leaderId(),
                         term.leaderEpoch());
             }
-            keepAcknowledged(term, offset);
+            keepAcknowledged(term, Math.max(offset, confirmedEnd));
             log.truncateTo(offset);
             afterCut();
         });

@@ -180,6 +180,14 @@ public final class LeaderState {
         return isr.contains(brokerId);
     }
 
+    /// Whether records that this follower has not compared may have been compacted. Compaction stays below the high
+    /// watermark, which waits for the ISR. Any thread.
+    boolean mayHaveMissedCompaction(int brokerId, long brokerEpoch) {
+        FollowerPosition known = followers.get(brokerId);
+        boolean compared = known != null && known.logEndOffset() >= 0 && known.brokerEpoch() == brokerEpoch;
+        return !compared && !isInSync(brokerId);
+    }
+
     public boolean isFollower(int brokerId) {
         return followers.containsKey(brokerId);
     }

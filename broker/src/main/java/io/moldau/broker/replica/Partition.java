@@ -472,29 +472,16 @@ public final class Partition {
     ///
     /// @param offset it asks for what comes from here on: it has everything below
     /// @param startOffset where its log begins
-    /// @param highWatermark its own; [Long#MAX_VALUE] if it does not say, as in earlier releases
     public record FollowerFetch(
             int brokerId,
             long brokerEpoch,
             long offset,
             long startOffset,
             int currentLeaderEpoch,
-            int lastFetchedEpoch,
-            long highWatermark) {
+            int lastFetchedEpoch) {
 
         /// In place of `lastFetchedEpoch`: the follower reads a batch to compare it, and confirms nothing.
         public static final int COMPARING = -2;
-
-        /// Of a follower that does not report its high watermark.
-        public FollowerFetch(
-                int brokerId,
-                long brokerEpoch,
-                long offset,
-                long startOffset,
-                int currentLeaderEpoch,
-                int lastFetchedEpoch) {
-            this(brokerId, brokerEpoch, offset, startOffset, currentLeaderEpoch, lastFetchedEpoch, Long.MAX_VALUE);
-        }
     }
 
     /// A follower fetches: its position is noted, if its log agrees with this one up to there, and
@@ -586,7 +573,12 @@ public final class Partition {
     /// Cuts the log at `offset`, because the leader of that term has something else from there on. Waits for the
     /// disk.
     public void truncateAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
-        followerAppends.truncateAsFollower(term, offset, callback);
+        truncateAsFollower(term, offset, offset, callback);
+    }
+
+    /// The same, where the leader has confirmed the records below `confirmedEnd`, so that they need no copy.
+    public void truncateAsFollower(FollowerTerm term, long offset, long confirmedEnd, FollowerCallback callback) {
+        followerAppends.truncateAsFollower(term, offset, confirmedEnd, callback);
     }
 
     /// Truncates the log at `offset`, from where it holds records of another history of the metadata than the leader's.

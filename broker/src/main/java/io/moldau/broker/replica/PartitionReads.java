@@ -111,12 +111,18 @@ final class PartitionReads {
             if (fetch.lastFetchedEpoch() == FollowerFetch.COMPARING) {
                 return readHere(fetch.offset(), maxBytes, atLeastOne, FetchIsolation.LOG_END, false);
             }
-            long confirmed = confirmedEnd(fetch, now.leaderEpoch());
-            if (confirmed < fetch.offset()) {
-                return new PartitionRead.Diverging(
-                        fetch.lastFetchedEpoch(), confirmed, partition.highWatermark(), partition.logStartOffset());
-            }
             LeaderState state = ((Role.Leader) now).state();
+            long confirmed = confirmedEnd(state, fetch, now.leaderEpoch());
+            if (confirmed < fetch.offset()) {
+                // It fetches the whole log again: without a tombstone or a marker that was in the gap, its earlier
+                // records would mean something else.
+                return new PartitionRead.Diverging(
+                        fetch.lastFetchedEpoch(),
+                        log.view().localLogStartOffset(),
+                        confirmed,
+                        partition.highWatermark(),
+                        partition.logStartOffset());
+            }
             partition.isr.noteFollower(state, fetch);
             return readThrottled(state, fetch, maxBytes, atLeastOne);
         } catch (StorageException e) {
@@ -127,29 +133,19 @@ final class PartitionReads {
         }
     }
 
-    /// Up to where a follower whose epochs agree with this log may keep its records. Those in a gap at the end of its
-    /// last epoch, above its high watermark, were either compacted here or never committed. It then fetches the
-    /// whole log again: without a tombstone or a marker among them, its earlier records would mean something else.
-    private long confirmedEnd(FollowerFetch fetch, int leaderEpoch) {
+    /// Up to where the batches confirm a follower whose epochs agree with this log. Its records in a gap at the end of
+    /// their epoch were either compacted here or discarded by an election, and nothing shows which.
+    private long confirmedEnd(LeaderState state, FollowerFetch fetch, int leaderEpoch) {
         int epoch = fetch.lastFetchedEpoch();
-        if (epoch < 0 || epoch >= leaderEpoch) {
+        if (epoch < 0
+                || epoch >= leaderEpoch
+                || !state.mayHaveMissedCompaction(fetch.brokerId(), fetch.brokerEpoch())) {
             return fetch.offset();
         }
         long end = log.endOffsetForEpoch(epoch).offset();
-        // The start of this leader's own epoch is exact, which spares an ordinary failover the disk.
-        if (end < fetch.offset() || end == log.leaderEpochs().startOffsetOf(leaderEpoch)) {
-            return fetch.offset();
-        }
-        long start = log.view().localLogStartOffset();
-        boolean committed = fetch.highWatermark() >= fetch.offset();
-        boolean atMovedStart = start > 0 && log.epochForOffset(end - 1) == log.epochForOffset(start);
-        if (committed && !atMovedStart) {
-            return fetch.offset();
-        }
-        // Compaction keeps an epoch's last batch, so a gap from a moved log start on belongs to the next epoch. That
-        // also holds after an unclean election, when the follower's high watermark proves nothing.
-        long proven = log.provenEndOfEpoch(epoch, end);
-        return proven >= fetch.offset() || (committed && proven > start) ? fetch.offset() : start;
+        // Only a start that was derived from copied batches can be late, so not that of this leader's own epoch.
+        boolean exact = end == log.leaderEpochs().startOffsetOf(leaderEpoch);
+        return exact || end < fetch.offset() ? fetch.offset() : log.provenEndOfEpoch(epoch, end);
     }
 
     /// KIP-73: what is sent for throttled replicas counts, and only those who are not in sync have to wait.

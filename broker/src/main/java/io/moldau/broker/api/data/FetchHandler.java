@@ -168,7 +168,6 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
                         session.put(new FetchedPartition.Key(topic.topicId(), topic.topic(), it.partition()));
                 entry.fetchOffset = it.fetchOffset();
                 entry.followerStartOffset = it.logStartOffset();
-                entry.followerHighWatermark = it.highWatermark();
                 entry.maxBytes = it.partitionMaxBytes();
                 entry.currentLeaderEpoch = it.currentLeaderEpoch();
                 entry.lastFetchedEpoch = it.lastFetchedEpoch();

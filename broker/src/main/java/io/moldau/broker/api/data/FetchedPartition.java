@@ -50,8 +50,6 @@ final class FetchedPartition implements PartitionWatcher {
     /// Where a follower's log begins.
     long followerStartOffset;
 
-    long followerHighWatermark = Long.MAX_VALUE;
-
     int maxBytes;
     int currentLeaderEpoch = -1;
     int lastFetchedEpoch = -1;

@@ -40,8 +40,8 @@ record FetcherState(
         /// Append what the leader sent, if anything, and take over its high watermark and log start.
         record Append(long highWatermark, long logStartOffset) implements Effect {}
 
-        /// Cut the log there.
-        record TruncateTo(long offset) implements Effect {}
+        /// Truncate the log there. The leader has or had the records below `confirmedEnd`.
+        record TruncateTo(long offset, long confirmedEnd) implements Effect {}
 
         /// Throw everything away and begin there.
         record StartAgainAt(long offset) implements Effect {}
@@ -79,8 +79,8 @@ record FetcherState(
                 new Step(in(Phase.APPLYING), new Effect.Append(highWatermark, logStartOffset));
             // Both logs agree up to the smaller of the two ends, so cut there and ask again: an older epoch may part
             // too, and each round settles one of them.
-            case LeaderAnswer.Diverging(int epoch, long endOffset) ->
-                new Step(in(Phase.APPLYING), new Effect.TruncateTo(commonEnd(epoch, endOffset, local)));
+            case LeaderAnswer.Diverging(int epoch, long endOffset, long confirmedEnd) ->
+                new Step(in(Phase.APPLYING), new Effect.TruncateTo(commonEnd(epoch, endOffset, local), confirmedEnd));
             case LeaderAnswer.OutOfRange(long logStartOffset) ->
                 logStartOffset < 0
                         ? new Step(backedOff(backOff, nowNanos), null)

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /// A connection to one broker, to fetch from the partitions it leads. Any thread; requests are answered in order.
 public interface LeaderEndpoint extends AutoCloseable {
 
-    /// The version of Fetch that is spoken: topics by id, and the follower's broker epoch and high watermark.
-    short FETCH_VERSION = 18;
+    /// The version of Fetch that is spoken: topics by id, and the follower's broker epoch.
+    short FETCH_VERSION = 17;
 
     /// An answer; the record bytes in it are valid until it is closed.
     interface Answer extends AutoCloseable {

@@ -523,9 +523,6 @@ final class ReplicaFetcher {
         if (topics.isEmpty() || !topics.getLast().topicId().equals(it.key.topicId())) {
             topics.add(new FetchTopic().setTopicId(it.key.topicId()));
         }
-        // The leader needs it only to judge records of earlier epochs; the default takes no bytes.
-        long highWatermark =
-                state.lastFetchedEpoch() < state.leaderEpoch() ? it.partition.highWatermark() : Long.MAX_VALUE;
         topics.getLast()
                 .partitions()
                 .add(new FetchPartition()
@@ -534,7 +531,6 @@ final class ReplicaFetcher {
                         .setFetchOffset(state.fetchOffset())
                         .setLastFetchedEpoch(state.lastFetchedEpoch())
                         .setLogStartOffset(it.toldStart)
-                        .setHighWatermark(highWatermark)
                         .setPartitionMaxBytes(services.settings().maxBytes()));
     }
 
@@ -639,7 +635,7 @@ final class ReplicaFetcher {
                         highWatermark,
                         new Appending(it, asked, size, highWatermark, logStartOffset));
             }
-            case Effect.TruncateTo(long offset) -> {
+            case Effect.TruncateTo(long offset, long confirmedEnd) -> {
                 LOG.info(
                         "Truncating the log partition={} offset={} logEnd={} leader={} leaderEpoch={}",
                         it.partition.topicPartition(),
@@ -650,7 +646,10 @@ final class ReplicaFetcher {
                 it.partition
                         .diskThreads()
                         .execute(() -> it.partition.truncateAsFollower(
-                                it.term, offset, outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
+                                it.term,
+                                offset,
+                                confirmedEnd,
+                                outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
             }
             case Effect.StartAtTier() ->
                 it.partition
@@ -738,7 +737,8 @@ final class ReplicaFetcher {
                 data.divergingEpoch().epoch() >= 0
                         ? new LeaderAnswer.Diverging(
                                 data.divergingEpoch().epoch(),
-                                data.divergingEpoch().endOffset())
+                                data.divergingEpoch().endOffset(),
+                                data.lastStableOffset())
                         : new LeaderAnswer.Batches(data.highWatermark(), data.logStartOffset());
             case OFFSET_OUT_OF_RANGE -> new LeaderAnswer.OutOfRange(data.logStartOffset());
             default -> new LeaderAnswer.Failed(error);

@@ -52,16 +52,28 @@ class CompactedEpochsTest {
     }
 
     @Test
-    void itKeepsTheRecordsInAGapThatAreBelowItsHighWatermark() {
+    void itCopiesNothingAsideIfNoRecordInTheGapWasCommitted() {
         theFirstLeaderWritesOneRecordToBoth();
-        broker(1).produce("compacted elsewhere");
+        broker(1).produce("uncommitted");
+        theSecondLeadsWithAGapOfFiveOffsets();
+
+        aNewReplicaLeadsAndTheFirstReturns();
+
+        assertThat(broker(1).values()).containsExactly("committed", "kept", "last");
+        assertThat(broker(1).hazards.all()).isEmpty();
+    }
+
+    @Test
+    void afterAnUncleanElectionItTruncatesAndCopiesAsideWhatIsInTheGap() {
+        theFirstLeaderWritesOneRecordToBoth();
+        broker(1).produce("lost in the election");
         broker(1).partition().log().setHighWatermark(2);
         theSecondLeadsWithAGapOfFiveOffsets();
 
         aNewReplicaLeadsAndTheFirstReturns();
 
-        assertThat(broker(1).values()).containsExactly("committed", "compacted elsewhere", "kept", "last");
-        assertThat(broker(1).hazards.all()).isEmpty();
+        assertThat(broker(1).values()).containsExactly("committed", "kept", "last");
+        assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-1-");
     }
 
     @ParameterizedTest

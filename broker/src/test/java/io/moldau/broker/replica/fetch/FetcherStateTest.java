@@ -60,21 +60,21 @@ class FetcherStateTest {
         "0, 8, 0",
     })
     void theLogIsCutWhereTheEpochsPart(int epoch, long endOffset, long cutAt) {
-        Step step = on(new LeaderAnswer.Diverging(epoch, endOffset));
-        assertThat(step.effect()).isEqualTo(new Effect.TruncateTo(cutAt));
+        Step step = on(new LeaderAnswer.Diverging(epoch, endOffset, -1));
+        assertThat(step.effect()).isEqualTo(new Effect.TruncateTo(cutAt, -1));
         assertThat(step.next().phase()).isEqualTo(Phase.APPLYING);
     }
 
     @Test
     void aLogWithoutEpochsIsCutWhereTheLeadersEnds() {
         Step step = FetcherState.begin(7, 30, 5)
-                .on(new LeaderAnswer.Diverging(5, 24), LeaderEpochHistory.EMPTY, BACK_OFF, 0);
-        assertThat(step.effect()).isEqualTo(new Effect.TruncateTo(24));
+                .on(new LeaderAnswer.Diverging(5, 24, -1), LeaderEpochHistory.EMPTY, BACK_OFF, 0);
+        assertThat(step.effect()).isEqualTo(new Effect.TruncateTo(24, -1));
     }
 
     @Test
     void afterACutTheLastEpochIsThatOfWhatIsLeft() {
-        Step step = on(new LeaderAnswer.Diverging(3, 15));
+        Step step = on(new LeaderAnswer.Diverging(3, 15, -1));
         FetcherState after = step.next().applied(new FollowerOutcome.Position(15, 3), BACK_OFF, 501);
         assertThat(after).isEqualTo(FetcherState.begin(7, 15, 3));
     }
@@ -188,7 +188,7 @@ class FetcherStateTest {
                 break;
             }
             Step step = FetcherState.begin(at + 1, follower.size(), own.latestEpoch())
-                    .on(new LeaderAnswer.Diverging(end.leaderEpoch(), end.offset()), own, BACK_OFF, 0);
+                    .on(new LeaderAnswer.Diverging(end.leaderEpoch(), end.offset(), -1), own, BACK_OFF, 0);
             long cut = ((Effect.TruncateTo) Objects.requireNonNull(step.effect())).offset();
             assertThat(cut).isLessThan(follower.size());
             follower.subList((int) cut, follower.size()).clear();
