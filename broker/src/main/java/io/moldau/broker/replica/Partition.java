@@ -104,6 +104,9 @@ public final class Partition {
     /// The election that waits until the log agrees with the tier. Written inside the mailbox.
     volatile @Nullable PartitionRegistration deferredElection;
 
+    /// Known once the store has been asked, which only a conflict causes.
+    volatile PartitionTier.@Nullable Gap gapAtTierEnd;
+
     final AtomicBoolean restartingAtTier = new AtomicBoolean();
 
     /// Owned by the mailbox: the most that `min.insync.replicas` can ask for.

@@ -3,6 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.broker.replica.Partition.FollowerFetch;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.OffsetAndEpoch;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.LogView;
 import io.moldau.log.TimestampAndOffset;
@@ -18,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /// Makes one log of a replica's segments and its partition's tier. Has no state; any thread.
 public record PartitionTier(Partition partition) {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionTier.class);
+
+    /// Offsets without a batch; the end is exclusive.
+    record Gap(long start, long end) {}
 
     public TierPointer pointer() {
         return partition.settings().tier().pointer(partition.topicPartition().partition());
@@ -110,44 +114,78 @@ public record PartitionTier(Partition partition) {
     /// In a gap that compaction left, a replica that copied the log may know another epoch than the original.
     private boolean hasOtherEpochAtEnd(TierPointer tier) {
         long last = tier.endOffset() - 1;
-        return partition.log().epochForOffset(last) != tier.endEpoch()
+        int epoch = partition.log().epochForOffset(last);
+        return epoch != tier.endEpoch()
+                && !(epoch > tier.endEpoch() && agreesUpToGap(tier))
                 && !partition.log().isGap(last, tier.endOffset());
+    }
+
+    /// Whether the tier ends in a gap, and this log has the tier's last epoch up to there.
+    private boolean agreesUpToGap(TierPointer tier) {
+        Gap gap = partition.gapAtTierEnd;
+        if (gap == null || gap.end() != tier.endOffset()) {
+            return false;
+        }
+        OffsetAndEpoch own = partition.log().endOffsetForEpoch(tier.endEpoch());
+        return own.leaderEpoch() == tier.endEpoch() && own.offset() >= gap.start();
     }
 
     /// Replaces a follower's log by an empty one at the tier's end.
     public void startAtEnd(FollowerTerm term, FollowerCallback callback) {
         TierPointer tier = pointer();
-        LogView view = partition.log().view();
         RemoteLog remote = partition.services.remote().get();
-        // With an outdated pointer a log that agrees with it would lose records, so that one waits for metadata.
+        if (remote == null) {
+            fail(callback, "this broker has no store");
+        } else if (isOutdated(tier, callback)) {
+            var _ = remote.end(partition, tier)
+                    .whenCompleteAsync(
+                            (end, failure) -> {
+                                if (failure != null) {
+                                    fail(callback, failure.getMessage());
+                                } else {
+                                    startAt(end, tier, term, callback);
+                                }
+                            },
+                            partition.diskThreads());
+        }
+    }
+
+    private void startAt(RemoteLog.End end, TierPointer tier, FollowerTerm term, FollowerCallback callback) {
+        if (end.batchesEnd() < tier.endOffset()) {
+            partition.gapAtTierEnd = new Gap(end.batchesEnd(), tier.endOffset());
+        }
+        if (isOutdated(tier, callback)) {
+            byte[] producers = new byte[end.producers().remaining()];
+            end.producers().get(producers);
+            partition.followerAppends.startAtTier(term, tier, producers, callback);
+        }
+    }
+
+    /// With an outdated pointer a log that agrees with it would lose records, so that one waits for metadata.
+    ///
+    /// @return false after it has reported to the callback why the log stays
+    private boolean isOutdated(TierPointer tier, FollowerCallback callback) {
+        LogView view = partition.log().view();
         boolean onlyEpochs = view.localLogStartOffset() == tier.endOffset()
                 && view.logEndOffset() == tier.endOffset()
                 && view.latestEpoch() >= 0;
-        boolean outdated;
+        String reason = "the log agrees with the tier's end as this broker knows it";
         try {
-            outdated = onlyEpochs || conflicts(tier);
-        } catch (ApiException | StorageException e) {
-            callback.done(
-                    new FollowerOutcome.Failed(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(e.getMessage())));
-            return;
+            if (tier.hasRecords() && (onlyEpochs || conflicts(tier))) {
+                return true;
+            }
+        } catch (ApiException e) {
+            reason = e.getMessage();
+        } catch (StorageException e) {
+            partition.services.onStorageFailure().accept(e);
+            reason = e.getMessage();
         }
-        if (remote == null || !tier.hasRecords() || !outdated) {
-            callback.done(new FollowerOutcome.Failed(
-                    Errors.OFFSET_MOVED_TO_TIERED_STORAGE,
-                    "this broker has no store, or does not know the tier's end yet"));
-            return;
-        }
-        var _ = remote.producersAtEnd(partition, tier)
-                .whenCompleteAsync(
-                        (producers, failure) -> {
-                            if (failure != null) {
-                                callback.done(new FollowerOutcome.Failed(
-                                        Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(failure.getMessage())));
-                            } else {
-                                partition.followerAppends.startAtTier(term, tier, producers, callback);
-                            }
-                        },
-                        partition.diskThreads());
+        fail(callback, reason);
+        return false;
+    }
+
+    private static void fail(FollowerCallback callback, @Nullable String reason) {
+        callback.done(new FollowerOutcome.Failed(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, String.valueOf(reason)));
     }
 
     /// An elected replica that [#conflicts] leads once it has started again at the tier's end. Call until it does.
@@ -159,7 +197,7 @@ public record PartitionTier(Partition partition) {
         startAtEnd(new FollowerTerm(PartitionRegistration.NO_LEADER, elected.leaderEpoch()), outcome -> {
             if (outcome instanceof FollowerOutcome.Failed failed) {
                 LOG.warn(
-                        "An elected replica cannot start at the tier's end partition={}: {}",
+                        "An elected replica does not restart at the tier's end partition={}: {}",
                         partition.topicPartition(),
                         failed.message());
             }

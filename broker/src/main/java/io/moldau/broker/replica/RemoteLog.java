@@ -4,6 +4,7 @@ import io.moldau.log.AbortedTransaction;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.metadata.image.TierPointer;
 import io.moldau.wire.protocol.BufferRecords;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +36,12 @@ public interface RemoteLog {
     /// Commits a log start offset, with retries while the replica leads in that epoch. Never waits.
     void deleteBefore(Partition partition, int leaderEpoch, long offset);
 
-    /// Downloads the producer snapshot at the tier's end; it is empty if the leader had none.
-    CompletableFuture<byte[]> producersAtEnd(Partition partition, TierPointer tier);
+    /// What the store knows of the tier's end.
+    ///
+    /// @param batchesEnd the offset after the last batch. Up to 62373bb4 a tier could end in a gap after that
+    /// @param producers the producer snapshot; empty if the leader had none
+    record End(long batchesEnd, ByteBuffer producers) {}
+
+    /// Downloads it.
+    CompletableFuture<End> end(Partition partition, TierPointer tier);
 }

@@ -311,27 +311,29 @@ public final class TierReader implements RemoteLog {
     }
 
     @Override
-    public CompletableFuture<byte[]> producersAtEnd(Partition partition, TierPointer tier) {
+    public CompletableFuture<End> end(Partition partition, TierPointer tier) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        String prefix = tiers.prefix(partition);
-                        ByteBuffer snapshot = Pieces.index(
-                                        store,
-                                        prefix
-                                                + TierManifest.of(store, prefix, tier)
-                                                        .pieces()
-                                                        .getLast()
-                                                        .name())
-                                .producerSnapshot();
-                        byte[] bytes = new byte[snapshot.remaining()];
-                        snapshot.get(bytes);
-                        return bytes;
+                        return downloadEnd(tiers.prefix(partition), tier);
                     } catch (StoreException e) {
                         throw failed(e);
                     }
                 },
                 threads);
+    }
+
+    private End downloadEnd(String prefix, TierPointer tier) throws StoreException {
+        List<TierManifest.Piece> pieces = TierManifest.of(store, prefix, tier).pieces();
+        PieceIndex last = Pieces.index(store, prefix + pieces.getLast().name());
+        PieceIndex index = last;
+        for (int i = pieces.size() - 2; i >= 0 && index.chunks().isEmpty(); i--) {
+            index = Pieces.index(store, prefix + pieces.get(i).name());
+        }
+        long batchesEnd = index.chunks().isEmpty()
+                ? index.baseOffset()
+                : index.chunks().getLast().endOffset();
+        return new End(batchesEnd, last.producerSnapshot());
     }
 
     private ApiException failed(StoreException e) {

@@ -3,6 +3,7 @@ package io.moldau.broker.replica.fetch;
 import io.moldau.broker.api.data.FetchHandler;
 import io.moldau.broker.api.data.FetchSessions;
 import io.moldau.broker.api.data.ReadReplicas;
+import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.delayed.Deadlines;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.replica.AlterPartitionSender;
@@ -15,6 +16,7 @@ import io.moldau.broker.replica.KeptRecords;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionChangesPublisher;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.RemoteLog;
 import io.moldau.broker.replica.Replication;
 import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.replica.TailCache;
@@ -120,6 +122,9 @@ final class ReplicaCluster implements AutoCloseable {
     ThrottledReplicas throttledFollowers = ThrottledReplicas.NONE;
 
     Durability durability = Durability.REPLICATED;
+
+    /// Takes effect with the next election.
+    TierSettings tier = TierSettings.OFF;
 
     /// Most bytes a follower fetches at a time.
     int fetchMaxBytes = 1 << 20;
@@ -315,6 +320,10 @@ final class ReplicaCluster implements AutoCloseable {
             return new ReplicationThrottle(time::nanoseconds, 11, TimeUnit.SECONDS.toNanos(1));
         }
 
+        void readTierFrom(RemoteLog remote) {
+            Objects.requireNonNull(partitions).readTierFrom(remote);
+        }
+
         boolean isUp() {
             return up;
         }
@@ -367,7 +376,12 @@ final class ReplicaCluster implements AutoCloseable {
             publisher = new PartitionChangesPublisher(
                     partitions,
                     (of, topic) -> new TopicSettings(
-                            LogConfig.DEFAULTS, minInsyncReplicas, durability, throttledLeaders, throttledFollowers));
+                            LogConfig.DEFAULTS,
+                            minInsyncReplicas,
+                            durability,
+                            throttledLeaders,
+                            throttledFollowers,
+                            tier));
             fetchers = new ReplicaFetchers(
                     partitions,
                     this::epoch,

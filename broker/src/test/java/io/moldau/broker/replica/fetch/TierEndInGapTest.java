@@ -1,0 +1,79 @@
+package io.moldau.broker.replica.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.config.TierSettings;
+import io.moldau.broker.replica.RemoteLog;
+import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
+import io.moldau.log.retention.RetentionPolicy;
+import io.moldau.metadata.image.TierPointer;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Elections after 62373bb4 ended a tier in a compaction gap, to which the uploader gave too early a leader epoch.
+class TierEndInGapTest {
+
+    private static final long TIER_END = 3;
+
+    private final ReplicaCluster cluster = new ReplicaCluster(1, 1, 1);
+    private final Broker broker = Objects.requireNonNull(cluster.brokers.get(1));
+
+    @BeforeEach
+    void writeInTwoEpochs() {
+        elect();
+        broker.produce("first epoch");
+        elect();
+        List.of("a", "b", "after the tier").forEach(broker::produce);
+        cluster.settle();
+    }
+
+    @AfterEach
+    void noFaults() {
+        cluster.close();
+        assertThat(cluster.faults.faults()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatHasBatchesInTheGapKeepsItsLog() {
+        electWithTierWhoseBatchesEndAt(1);
+
+        assertThat(broker.partition().isLeader()).isTrue();
+        assertThat(broker.values()).containsExactly("first epoch", "a", "b", "after the tier");
+        assertThat(broker.hazards.all()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatDivergesBeforeTheGapRestartsAtTheTiersEnd() {
+        electWithTierWhoseBatchesEndAt(2);
+
+        assertThat(broker.partition().isLeader()).isTrue();
+        assertThat(broker.partition().log().view().localLogStartOffset()).isEqualTo(TIER_END);
+        assertThat(broker.partition().logEndOffset()).isEqualTo(TIER_END);
+    }
+
+    private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
+        var forever = new RetentionPolicy(-1, -1, false, 0);
+        var pointer = new TierPointer(1, 0, TIER_END, 0, 100, "manifest");
+        cluster.tier = new TierSettings(true, true, false, forever, forever, Map.of(0, pointer));
+        broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
+                RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (proxy, method, arguments) -> {
+                    assertThat(method.getName()).isEqualTo("end");
+                    return CompletableFuture.completedFuture(new RemoteLog.End(batchesEnd, ByteBuffer.allocate(0)));
+                }));
+        elect();
+        broker.partition().tier().resumeElection();
+        cluster.settle();
+    }
+
+    private void elect() {
+        cluster.lead(1, List.of(1));
+        cluster.settle();
+    }
+}
