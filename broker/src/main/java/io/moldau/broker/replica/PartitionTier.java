@@ -166,12 +166,11 @@ public record PartitionTier(Partition partition) {
     /// @return false after it has reported to the callback why the log stays
     private boolean isOutdated(TierPointer tier, FollowerCallback callback) {
         LogView view = partition.log().view();
-        boolean onlyEpochs = view.localLogStartOffset() == tier.endOffset()
-                && view.logEndOffset() == tier.endOffset()
-                && view.latestEpoch() >= 0;
+        // Such a log loses nothing, but its last epoch may be one that the leader cannot compare with the tier.
+        boolean endsWithTier = view.logEndOffset() == tier.endOffset() && view.latestEpoch() >= 0;
         String reason = "the log agrees with the tier's end as this broker knows it";
         try {
-            if (tier.hasRecords() && (onlyEpochs || conflicts(tier))) {
+            if (tier.hasRecords() && (endsWithTier || conflicts(tier))) {
                 return true;
             }
         } catch (ApiException e) {

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Elections after 62373bb4 ended a tier in a compaction gap, to which the uploader gave too early a leader epoch.
-class TierEndInGapTest {
+/// Replicas whose leader epoch at the tier's end is not the uploader's. 62373bb4 could end a tier in a compaction gap,
+/// to which it gave too early an epoch.
+class TierEndTest {
 
     private static final long TIER_END = 3;
 
-    private final ReplicaCluster cluster = new ReplicaCluster(1, 1, 1);
+    private final ReplicaCluster cluster = new ReplicaCluster(1, 1, 1, 2);
     private final Broker broker = Objects.requireNonNull(cluster.brokers.get(1));
 
     @BeforeEach
@@ -58,18 +59,39 @@ class TierEndInGapTest {
         assertThat(broker.partition().logEndOffset()).isEqualTo(TIER_END);
     }
 
+    @Test
+    void aFollowerThatEndsWithTheTierInAnEpochWithoutRecordsCatchesUp() {
+        cluster.pass(1200);
+        elect();
+        Broker next = Objects.requireNonNull(cluster.brokers.get(2));
+        next.partition().log().advanceLogStartOffset(4);
+        useTier(new TierPointer(1, 0, 4, 1, 100, "manifest"), 4);
+        cluster.lead(2, List.of(2));
+        cluster.settle();
+
+        next.produce("new");
+        cluster.pass(2000);
+
+        assertThat(broker.values()).containsExactly("new");
+        assertThat(cluster.partitionState().isr()).contains(1);
+        assertThat(broker.hazards.all()).isEmpty();
+    }
+
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
+        useTier(new TierPointer(1, 0, TIER_END, 0, 100, "manifest"), batchesEnd);
+        elect();
+        broker.partition().tier().resumeElection();
+        cluster.settle();
+    }
+
+    private void useTier(TierPointer pointer, long batchesEnd) {
         var forever = new RetentionPolicy(-1, -1, false, 0);
-        var pointer = new TierPointer(1, 0, TIER_END, 0, 100, "manifest");
         cluster.tier = new TierSettings(true, true, false, forever, forever, Map.of(0, pointer));
         broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
                 RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (proxy, method, arguments) -> {
                     assertThat(method.getName()).isEqualTo("end");
                     return CompletableFuture.completedFuture(new RemoteLog.End(batchesEnd, ByteBuffer.allocate(0)));
                 }));
-        elect();
-        broker.partition().tier().resumeElection();
-        cluster.settle();
     }
 
     private void elect() {
