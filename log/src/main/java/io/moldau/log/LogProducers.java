@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Used under the log's lock; any thread may ask for the counts, and whether the high watermark is waited for.
 final class LogProducers {
 
-    // How much may be written before producer states and index entries are saved again: the most a start after a
-    // crash has to read of a log that was being written.
-    private static final int BYTES_BETWEEN_SNAPSHOTS = 64 << 20;
+    // How much may be written before the next checkpoint saves producer states and index entries. A start after a
+    // crash reads that much of every log that was being written, so it must be small with thousands of them.
+    private static final int LEAST_BYTES_BETWEEN_SNAPSHOTS = 1 << 20;
+    private static final int MOST_BYTES_BETWEEN_SNAPSHOTS = 64 << 20;
+    // Large states are saved less often, so that snapshots stay a small share of what is written.
+    private static final int RECORD_BYTES_PER_STATE_BYTE = 32;
 
     private final LogHome home;
     private final LogEnvironment environment;
@@ -193,7 +196,11 @@ final class LogProducers {
 
     /// Whether a start after a crash would have much to read.
     boolean isSnapshotDue() {
-        return bytesSinceSnapshot >= BYTES_BETWEEN_SNAPSHOTS;
+        return bytesSinceSnapshot
+                >= Math.clamp(
+                        states.bytes() * RECORD_BYTES_PER_STATE_BYTE,
+                        LEAST_BYTES_BETWEEN_SNAPSHOTS,
+                        MOST_BYTES_BETWEEN_SNAPSHOTS);
     }
 
     /// Writes down what is known now, at the log's end.

@@ -91,6 +91,24 @@ class CrashRecoveryTest {
     }
 
     @Test
+    void megabytesBeforeACheckpointAreNotReadForTheirProducers() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        int sequence = 0;
+        for (; fixture.log().view().sizeInBytes() < 2 << 20; sequence += 20) {
+            fixture.append(fixture.producerBatch(9, 0, sequence, 20));
+        }
+        fixture.dirs().runMaintenance(time.milliseconds() + 10_000);
+        fixture.append(fixture.producerBatch(9, 0, sequence, 1));
+        storage.killProcess();
+        long before = storage.bytesRead();
+
+        var log = fixture.reopen();
+
+        assertThat(log.activeProducers().getFirst().lastSequence()).isEqualTo(sequence);
+        assertThat(storage.bytesRead() - before).isLessThan(storage.size(SEGMENT) / 10);
+    }
+
+    @Test
     void zerosOfATornTimeIndexAreNoEntry() throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
         fixture.append(fixture.batch(3));
