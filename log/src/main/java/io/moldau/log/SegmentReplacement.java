@@ -1,7 +1,6 @@
 package io.moldau.log;
 
 import io.moldau.log.PartitionLog.Vacated;
-import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -142,7 +141,6 @@ final class SegmentReplacement {
                 home.prepare(() -> {
                     home.beforeChange();
                     home.beforeReplacement();
-                    allowGapAfter(cleaned, state, first, first + old.size());
                 });
                 exchangeFiles(old, cleaned);
                 var after = new ArrayList<>(List.of(state.segments()));
@@ -164,20 +162,6 @@ final class SegmentReplacement {
             // The log may have moved, and its new disk is not at fault.
             throw e instanceof CorruptLogException ? home.failed(e) : home.failedAt(place, e);
         }
-    }
-
-    /// The next start would take a gap between the rewritten segment and the one at `next` for a loss.
-    private void allowGapAfter(LogSegment rewritten, LogState log, int first, int next) throws IOException {
-        long nextBase = log.segments()[next].baseOffset();
-        if (rewritten.indexedEndOffset() == nextBase
-                || !rewritten.canHold(nextBase)
-                || SegmentGaps.allowsBefore(environment.storage(), home.directory(), nextBase)) {
-            return;
-        }
-        for (int i = Math.max(0, log.floor(log.view().recoveryPoint())); i < first; i++) {
-            log.segments()[i].force();
-        }
-        SegmentGaps.allowUpTo(environment.storage(), home.directory(), nextBase);
     }
 
     private void exchangeFiles(List<LogSegment> old, LogSegment cleaned) throws IOException {

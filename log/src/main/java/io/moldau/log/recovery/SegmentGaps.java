@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /// The file `moldau-gaps` of a partition: up to which offset a gap between two segments is no loss.
 ///
-/// Apache Kafka's compaction leaves such gaps, and ours does not. A repair leaves one if its source has compacted the
-/// segment's last batch away. Only logs that have a gap get the file.
+/// Apache Kafka's compaction leaves such gaps, and ours does not. Only adopted logs that have one get the file.
 public final class SegmentGaps {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentGaps.class);

@@ -2,9 +2,11 @@ package io.moldau.log.scrub;
 
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.producer.CompletedTransaction;
+import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
@@ -27,6 +29,7 @@ public final class Mending {
     }
 
     private static final int CHUNK = 256 << 10;
+    private static final long NOT_FETCHED = -1;
 
     private final SegmentedLog log;
     private final int indexIntervalBytes;
@@ -116,8 +119,12 @@ public final class Mending {
                 return Outcome.MENDED;
             }
             try {
-                if (!fetch(damage, mended)) {
+                long fetchedUpTo = fetch(damage, mended);
+                if (fetchedUpTo == NOT_FETCHED) {
                     return Outcome.NOT_TO_BE_HAD;
+                }
+                if (fetchedUpTo < endOffset && damage.toPosition() >= segment.sizeInBytes()) {
+                    endWithBatch(view, mended, endOffset);
                 }
             } finally {
                 source.release();
@@ -146,16 +153,30 @@ public final class Mending {
         to.publish(to.sizeInBytes() + size);
     }
 
-    private boolean fetch(Damage damage, LogSegment mended) throws IOException {
+    /// The source has compacted the segment's last batch away. As in compaction, a header stays in its place: recovery
+    /// takes a gap between segments for a loss, unless Kafka left it.
+    private void endWithBatch(SegmentSet view, LogSegment mended, long endOffset) throws IOException {
+        if (mended.canHold(endOffset) && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
+            ByteBuffer header = new BatchBuilder()
+                    .baseOffset(endOffset - 1)
+                    .partitionLeaderEpoch(view.leaderEpochs().epochForOffset(endOffset - 1))
+                    .build();
+            mended.index(RecordBatch.at(header), mended.sizeInBytes(), indexIntervalBytes);
+            append(mended, header);
+        }
+    }
+
+    /// @return the offset after the last batch that the source has there
+    private long fetch(Damage damage, LogSegment mended) throws IOException {
         long next = damage.fromOffset();
         while (next < damage.toOffset()) {
             var fetched = source.fetch(log, next, damage.toOffset());
             if (fetched == null) {
-                return false;
+                return NOT_FETCHED;
             }
             if (!fetched.hasRemaining()) {
                 // The source has compacted the rest away.
-                return true;
+                break;
             }
             int position = mended.sizeInBytes();
             var batches = new RecordBatches(fetched.duplicate());
@@ -167,6 +188,6 @@ public final class Mending {
             }
             append(mended, fetched);
         }
-        return true;
+        return next;
     }
 }

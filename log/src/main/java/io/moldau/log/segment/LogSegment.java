@@ -496,11 +496,6 @@ public final class LogSegment {
         return position == size ? end : -1;
     }
 
-    /// The offset after the last batch, or the base offset. Of a segment that was written since it was opened.
-    public long indexedEndOffset() {
-        return indexer.nextOffset();
-    }
-
     /// Where the last batch begins, -1 if there is none. Of the segment that is written to.
     public int lastBatchPosition() {
         return indexer.lastBatchPosition();

@@ -57,10 +57,6 @@ final class SegmentIndexer {
         this.indexesLoaded = fresh;
     }
 
-    long nextOffset() {
-        return nextOffset;
-    }
-
     void index(RecordBatch batch, int position, int indexIntervalBytes) {
         index(
                 batch.baseOffset(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.log.LogFixture;
+import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.SegmentFiles;
@@ -127,6 +128,23 @@ class SegmentGapsTest {
         storage.overwrite(segment(0), fsynced);
 
         assertThat(offsetsAfterRestart()).containsExactly(0L);
+    }
+
+    @Test
+    void aCorruptBatchBeforeTheGapIsRepaired() throws IOException {
+        byte[] intact = storage.readAll(segment(0));
+        storage.flipBit(segment(0), intact.length * 8L - 1);
+        fixture.reopen().setHighWatermark(8);
+        var scrubber = fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 0)).isTrue();
+        assertThat(fixture.log().damages()).hasSize(1);
+
+        scrubber.mendNext(
+                (_, offset, _) -> ByteBuffer.wrap(offset == 0 ? intact : new byte[0]), CleaningPace.UNBOUNDED);
+
+        assertThat(storage.readAll(segment(0))).isEqualTo(intact);
+        fixture.dirs().close();
+        assertThat(offsetsAfterRestart()).containsExactly(0L, 5L, 6L, 7L);
     }
 
     private List<Long> offsetsAfterRestart() {

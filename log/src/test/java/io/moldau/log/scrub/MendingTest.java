@@ -10,6 +10,7 @@ import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -70,13 +71,13 @@ class MendingTest {
     }
 
     @Seeds(count = 30)
-    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesAGap(long seed) throws IOException {
+    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesAHeader(long seed) throws IOException {
         var random = new Random(seed);
         var damaged = DamagedLog.contiguous(random);
         damaged.log().roll();
         damaged.append(1);
         if (random.nextBoolean()) {
-            // The repair leaves this segment empty.
+            // The repair leaves no record in this segment.
             damaged.log().roll();
             damaged.append(1);
         }
@@ -94,6 +95,11 @@ class MendingTest {
         assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
 
         assertThat(damaged.log().damages()).isEmpty();
+        long last = damaged.written.lastKey() - 1;
+        var header = RecordBatch.at(LogFixture.bytes(damaged.log(), last, last + 1));
+        assertThat(header.baseOffset()).isEqualTo(last);
+        assertThat(header.recordCount()).isZero();
+        damaged.written.put(last, header.slice());
         assertThat(damaged.refused()).isEmpty();
         switch (random.nextInt(3)) {
             case 0 -> damaged.fixture.dirs().close();
