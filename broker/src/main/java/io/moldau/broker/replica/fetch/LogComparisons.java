@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// ([io.moldau.metadata.partition.EpochGenerations]), and truncates the log to what both have.
 ///
 /// Has a connection of its own, so that a comparison does not wait behind a fetch that waits for records. Compaction
-/// can make equal logs look different, which costs a larger copy and never keeps a wrong record. One comparison at a
-/// time.
+/// can make equal logs look different, which costs a larger copy. One comparison at a time.
 final class LogComparisons implements AutoCloseable {
 
     /// The checksum covers the records, their timestamps and their producer.

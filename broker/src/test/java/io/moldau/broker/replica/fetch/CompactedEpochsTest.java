@@ -76,6 +76,28 @@ class CompactedEpochsTest {
         assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-1-");
     }
 
+    @Test
+    void aCopyThatChangesToALeaderWithAGapAtItsEndRaisesNoHazard() {
+        theFirstLeaderWritesOneRecordToBoth();
+        broker(1).produce("compacted elsewhere");
+        cluster.pass(2000);
+        broker(3).restart();
+        cluster.pass(600);
+        assertThat(broker(3).partition().highWatermark()).isEqualTo(2);
+        broker(1).crash(false);
+        broker(2).restart();
+        cluster.settle();
+        // The gap must end in an epoch before the next leader's own.
+        lead(1);
+        appendAfterGap(broker(2), 5);
+
+        lead(2);
+        cluster.pass(2000);
+
+        assertThat(broker(3).values()).containsExactly("committed", "kept");
+        assertThat(broker(3).hazards.all()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void afterAnUncleanElectionItCopiesAsideAndTruncatesWhatIsInAGapAtTheLogStart(boolean nextLeaderHadThemToo) {
