@@ -4,7 +4,6 @@ import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ProducerMemory;
-import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LogLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
-    private static final String REMEDY = CorruptLogException.REMEDY
+    static final String REMEDY = CorruptLogException.REMEDY
             + ". If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
             + " moldau-log-journal-* out of the log directory";
 
@@ -49,7 +48,6 @@ public final class LogLoader {
     private final TreeSet<Long> snapshots = new TreeSet<>();
     private long bytesScanned;
     private long bytesCut;
-    private long gapsUpTo;
     private boolean namesChanged;
     private boolean abortedAreKnown;
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
@@ -129,8 +127,8 @@ public final class LogLoader {
     private LoadedLog settle() throws IOException {
         PartitionMetadataFile.check(storage, directory, topicId, known.gapsAreLosses());
         openSegments();
-        gapsUpTo = segments.size() > 1 ? SegmentGaps.read(storage, directory) : 0;
-        refuseIfFilesAreMissing();
+        var gaps = new GapCheck(storage, directory, known, segments, scratch);
+        refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
             return new LoadedLog(
                     List.of(),
@@ -148,7 +146,7 @@ public final class LogLoader {
         var knownEpochs = epochsInFile.isPresent() && epochsAreRight(epochsInFile.get()) ? epochsInFile.get() : null;
         long endOffset = known.clean() ? endIfWhole() : -1;
         var walk = endOffset < 0
-                ? recover(knownEpochs)
+                ? recover(knownEpochs, gaps)
                 : walkFrom(segments, segments.getLast().sizeInBytes(), endOffset, knownEpochs);
         endOffset = walk.nextOffset;
         refuseIfShort(endOffset, segments.getLast(), segments.getLast().sizeInBytes());
@@ -166,7 +164,7 @@ public final class LogLoader {
             startAgainAt(logStartOffset);
         }
         if (!known.gapsAreLosses()) {
-            rememberAdoptedGaps();
+            gaps.rememberAdopted();
         }
         var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
         var producers = walk.producers.finish(endOffset);
@@ -198,7 +196,7 @@ public final class LogLoader {
     }
 
     /// Compares the files that are there with what is known of them, before any is changed.
-    private void refuseIfFilesAreMissing() throws IOException {
+    private void refuseIfFilesAreMissing(GapCheck gaps) throws IOException {
         long expectedEnd = Math.max(known.soundUpTo(), known.durableUpTo());
         if (segments.isEmpty()) {
             if (expectedEnd > known.logStartOffset()) {
@@ -213,7 +211,7 @@ public final class LogLoader {
                     + "', but it had records from offset " + known.logStartOffset()
                     + " on: a segment file before it is missing. " + REMEDY);
         }
-        long lastGap = known.gapsAreLosses() ? refuseGaps() : 0;
+        long lastGap = known.gapsAreLosses() ? gaps.refuseLosses(checkFrom()) : 0;
         if (known.clean() && known.sizeInBytes() >= 0) {
             long size = 0;
             for (var segment : segments) {
@@ -226,88 +224,7 @@ public final class LogLoader {
             }
         }
         refuseOtherSegments();
-        rememberGapsUpTo(lastGap);
-    }
-
-    /// @return the base offset of the last segment after a gap that is no loss, 0 if there is none
-    private long refuseGaps() throws IOException {
-        long lastGap = 0;
-        for (int i = 0; i + 1 < segments.size(); i++) {
-            var segment = segments.get(i);
-            var next = segments.get(i + 1);
-            if (!known.clean() && next.baseOffset() > checkFrom()) {
-                // What was lost there, recovery finds out.
-                break;
-            }
-            if (!mustMeet(segment, next)) {
-                continue;
-            }
-            long end = segment.endOffsetIfWhole(scratch);
-            if (end >= 0 && end < next.baseOffset() && isHarmlessGapBefore(next)) {
-                lastGap = next.baseOffset();
-            } else if (end != next.baseOffset()) {
-                throw gapBetween(segment, next);
-            }
-        }
-        return lastGap;
-    }
-
-    /// Earlier releases did not note Kafka's gaps. The digest then shows whether these are still the adopted files.
-    private boolean isHarmlessGapBefore(LogSegment next) throws IOException {
-        var digest = known.digest();
-        return next.baseOffset() <= gapsUpTo
-                || (known.mayHaveGaps()
-                        && digest != null
-                        && digest.sealed() != LogDigest.SEALED_UNKNOWN
-                        && next.baseOffset() <= digest.activeBaseOffset()
-                        && wasRolledByKafka(next));
-    }
-
-    private boolean wasRolledByKafka(LogSegment segment) throws IOException {
-        byte[] snapshot = snapshotBefore(segment);
-        return ProducerSnapshot.isIntact(snapshot)
-                && ProducerSnapshot.owner(snapshot).isEmpty();
-    }
-
-    private byte[] snapshotBefore(LogSegment segment) throws IOException {
-        Path file = SegmentFiles.path(directory, segment.baseOffset(), SegmentFiles.PRODUCER_SNAPSHOT);
-        return storage.exists(file) ? storage.readAll(file) : new byte[0];
-    }
-
-    /// Once an adopted log has been fsynced, gaps count as losses.
-    private void rememberAdoptedGaps() throws IOException {
-        long lastGap = 0;
-        for (int i = 0; i + 1 < segments.size(); i++) {
-            var segment = segments.get(i);
-            var next = segments.get(i + 1);
-            if (next.baseOffset() > gapsUpTo
-                    && mustMeet(segment, next)
-                    && segment.endOffsetIfWhole(scratch) != next.baseOffset()) {
-                // A log whose journal was lost looks adopted too, but Kafka's snapshots have no owner.
-                if (ProducerSnapshot.owner(snapshotBefore(next)).isPresent()) {
-                    throw gapBetween(segment, next);
-                }
-                lastGap = next.baseOffset();
-            }
-        }
-        rememberGapsUpTo(lastGap);
-    }
-
-    private boolean mustMeet(LogSegment segment, LogSegment next) {
-        return segment.canHold(next.baseOffset()) && next.baseOffset() > known.logStartOffset();
-    }
-
-    private static CorruptLogException gapBetween(LogSegment segment, LogSegment next) {
-        return new CorruptLogException("'" + segment.path() + "' does not end with offset "
-                + (next.baseOffset() - 1) + ", where '" + next.path()
-                + "' continues: it is corrupt, or a file between them is missing. " + REMEDY);
-    }
-
-    private void rememberGapsUpTo(long baseOffset) throws IOException {
-        if (baseOffset > gapsUpTo) {
-            SegmentGaps.allowUpTo(storage, directory, baseOffset);
-            gapsUpTo = baseOffset;
-        }
+        gaps.rememberUpTo(lastGap);
     }
 
     /// The segments are those that were there when the log was last written down, whatever came
@@ -493,7 +410,7 @@ public final class LogLoader {
     ///
     /// @param knownEpochs null if the file is not to be believed
     /// @return a walk that stands at the log's end
-    private Walk recover(@Nullable LeaderEpochHistory knownEpochs) throws IOException {
+    private Walk recover(@Nullable LeaderEpochHistory knownEpochs, GapCheck gaps) throws IOException {
         int first = 0;
         while (first + 1 < segments.size() && segments.get(first + 1).baseOffset() <= checkFrom()) {
             first++;
@@ -514,7 +431,7 @@ public final class LogLoader {
             segment = segments.get(i);
             if (known.gapsAreLosses()
                     && segment.baseOffset() != walk.nextOffset
-                    && (segment.baseOffset() > gapsUpTo || segment.baseOffset() < walk.nextOffset)
+                    && (!gaps.isKnownBefore(segment) || segment.baseOffset() < walk.nextOffset)
                     && before.canHold(segment.baseOffset())) {
                 refuseIfShort(walk.nextOffset, before, before.sizeInBytes());
                 LOG.warn("Records are missing before a segment file={} end={}", segment.path(), walk.nextOffset);
