@@ -43,9 +43,6 @@ final class FollowerAppends {
     /// since.
     private int fetchedFrom = -1;
 
-    /// Owned by the mailbox: whether this process fetched the end of the log, from any leader.
-    private boolean endWasFetched;
-
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
 
@@ -71,7 +68,6 @@ final class FollowerAppends {
 
     /// Inside the mailbox: this node begins to lead.
     void beginLeading() {
-        endWasFetched = false;
         fetchedFrom = -1;
     }
 
@@ -108,7 +104,6 @@ final class FollowerAppends {
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
                         appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
                         fetchedFrom = term.leaderId();
-                        endWasFetched = true;
                     }
                     partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
                 });
@@ -206,12 +201,7 @@ final class FollowerAppends {
                         term.leaderId(),
                         term.leaderEpoch());
             }
-            // Replicas compact at different times, so a copy that changes leaders can end in a gap of the new one. A
-            // gap at a moved log start is different: it also follows an unclean election and DeleteRecords.
-            boolean compactedAtLeader = endWasFetched && confirmedEnd >= 0 && (confirmedEnd > offset || offset == 0);
-            if (!compactedAtLeader) {
-                keepAcknowledged(term, Math.max(offset, confirmedEnd));
-            }
+            keepAcknowledged(term, Math.max(offset, confirmedEnd));
             log.truncateTo(offset);
             afterCut();
         });

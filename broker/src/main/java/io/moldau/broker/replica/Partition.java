@@ -576,12 +576,10 @@ public final class Partition {
     /// Cuts the log at `offset`, because the leader of that term has something else from there on. Waits for the
     /// disk.
     public void truncateAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {
-        truncateAsFollower(term, offset, -1, callback);
+        truncateAsFollower(term, offset, offset, callback);
     }
 
     /// The same, where the leader has confirmed the records below `confirmedEnd`, so that they need no copy.
-    ///
-    /// @param confirmedEnd -1 unless the log ends in a gap of the leader's
     public void truncateAsFollower(FollowerTerm term, long offset, long confirmedEnd, FollowerCallback callback) {
         followerAppends.truncateAsFollower(term, offset, confirmedEnd, callback);
     }

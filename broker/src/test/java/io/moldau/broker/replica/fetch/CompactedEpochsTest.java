@@ -77,16 +77,15 @@ class CompactedEpochsTest {
     }
 
     @Test
-    void aCopyThatChangesToALeaderWithAGapAtItsEndRaisesNoHazard() {
+    void aFollowerThatNeverRestartedAlsoCopiesAsideWhatIsInTheGap() {
         theFirstLeaderWritesOneRecordToBoth();
-        broker(1).produce("compacted elsewhere");
+        broker(1).produce("lost in the election");
         cluster.pass(2000);
         broker(3).restart();
         cluster.pass(600);
         assertThat(broker(3).partition().highWatermark()).isEqualTo(2);
         broker(1).crash(false);
         broker(2).restart();
-        cluster.settle();
         // The gap must end in an epoch before the next leader's own.
         lead(1);
         appendAfterGap(broker(2), 5);
@@ -95,7 +94,7 @@ class CompactedEpochsTest {
         cluster.pass(2000);
 
         assertThat(broker(3).values()).containsExactly("committed", "kept");
-        assertThat(broker(3).hazards.all()).isEmpty();
+        assertThat(broker(3).hazards.all()).singleElement().asString().contains("t-0.truncated-1-");
     }
 
     @ParameterizedTest
