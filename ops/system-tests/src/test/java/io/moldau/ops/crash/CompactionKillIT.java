@@ -53,6 +53,9 @@ class CompactionKillIT {
     private static final boolean LONG = Boolean.getBoolean("moldau.long");
     private static final int ROUNDS = LONG ? 100 : 2;
     private static final int FILL_KEYS = LONG ? 1_000_000 : 10_000;
+    /// Each round waits for a whole compaction, and the next one must still be running when the kill comes.
+    private static final String CLEANER_BYTES_PER_SECOND = LONG ? "400000000" : "40000000";
+
     private static final int BUSY_KEYS = 2_000;
     private static final TopicPartition MAP = new TopicPartition("map", 0);
     private static final TopicPartition BOTH = new TopicPartition("both", 0);
@@ -83,7 +86,7 @@ class CompactionKillIT {
                 load.start();
                 load.await("the first records", 3_000);
                 assertThat(cleanings(url)).as("compactions at 20 KB/s").isZero();
-                setRate(node.bootstrap(), "40000000");
+                setRate(node.bootstrap(), CLEANER_BYTES_PER_SECOND);
                 long deletedUpTo = 0;
                 for (int round = 0; round < ROUNDS; round++) {
                     long before = cleanings(url);
@@ -99,6 +102,7 @@ class CompactionKillIT {
                     assertThat(start(node.bootstrap(), PLAIN)).isGreaterThanOrEqualTo(deletedUpTo);
                     load.await("more records after kill " + round, 1_000);
                     load.awaitTransaction(node);
+                    System.out.printf("COMPACTION kill %d of %d%n", round + 1, ROUNDS);
                 }
                 load.finish();
                 assertThat(load.failures).isEmpty();
