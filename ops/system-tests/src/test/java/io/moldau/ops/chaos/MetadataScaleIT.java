@@ -57,7 +57,8 @@ class MetadataScaleIT {
         var plan = ClusterPlan.of(subject, folder.resolve(Integer.toString(partitions)))
                 .controllers(101, 102, 103)
                 .brokers(1, 2, 3, 4)
-                .heap("512m")
+                // With 512 MiB the controller refuses 33,000 partitions on one broker.
+                .heap(partitions > 10_000 ? "1g" : "512m")
                 .with("min.insync.replicas", "1")
                 .with("metadata.log.max.record.bytes.between.snapshots", "1048576");
         int topics = partitions / PARTITIONS_OF_EACH;
