@@ -155,19 +155,19 @@ public final class Mending {
 
     /// The source has compacted the segment's last batch away. As in compaction, a header stays in its place: recovery
     /// takes a gap between segments for a loss, unless Kafka left it.
-    private void endWithBatch(SegmentSet view, LogSegment mended, long endOffset) throws IOException {
-        if (mended.canHold(endOffset) && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
+    private void endWithBatch(SegmentSet view, LogSegment repaired, long endOffset) throws IOException {
+        if (repaired.canHold(endOffset) && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
             ByteBuffer header = new BatchBuilder()
                     .baseOffset(endOffset - 1)
                     .partitionLeaderEpoch(view.leaderEpochs().epochForOffset(endOffset - 1))
                     .build();
-            mended.index(RecordBatch.at(header), mended.sizeInBytes(), indexIntervalBytes);
-            append(mended, header);
+            repaired.index(RecordBatch.at(header), repaired.sizeInBytes(), indexIntervalBytes);
+            append(repaired, header);
         }
     }
 
     /// @return the offset after the last batch that the source has there
-    private long fetch(Damage damage, LogSegment mended) throws IOException {
+    private long fetch(Damage damage, LogSegment repaired) throws IOException {
         long next = damage.fromOffset();
         while (next < damage.toOffset()) {
             var fetched = source.fetch(log, next, damage.toOffset());
@@ -178,15 +178,15 @@ public final class Mending {
                 // The source has compacted the rest away.
                 break;
             }
-            int position = mended.sizeInBytes();
+            int position = repaired.sizeInBytes();
             var batches = new RecordBatches(fetched.duplicate());
             while (batches.tryNext() == RecordBatches.Step.BATCH) {
                 RecordBatch batch = batches.batch();
-                mended.index(batch, position, indexIntervalBytes);
+                repaired.index(batch, position, indexIntervalBytes);
                 position += batch.sizeInBytes();
                 next = batch.nextOffset();
             }
-            append(mended, fetched);
+            append(repaired, fetched);
         }
         return next;
     }
