@@ -3,6 +3,7 @@ package io.moldau.broker.scrub;
 import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentedLog;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -11,8 +12,9 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,21 +47,7 @@ public final class ReplicaRecords implements SoundRecords {
     @Override
     public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
-        MetadataImage now = image.get();
-        TopicImage topic = now.topics().topic(log.topicPartition().topic());
-        PartitionRegistration partition =
-                topic == null ? null : topic.partition(log.topicPartition().partition());
-        if (topic == null || partition == null || !topic.id().equals(log.topicId())) {
-            return null;
-        }
-        var brokers = new LinkedHashSet<Integer>();
-        brokers.add(partition.leader());
-        brokers.addAll(partition.isr());
-        for (int broker : brokers) {
-            BrokerRegistration registration = now.cluster().broker(broker);
-            if (broker == localId || registration == null || registration.fenced()) {
-                continue;
-            }
+        for (int broker : sources(log)) {
             ByteBuffer batches = fetch(log, broker, offset, upTo);
             if (batches != null) {
                 return batches;
@@ -71,6 +59,60 @@ public final class ReplicaRecords implements SoundRecords {
                     offset);
         }
         return null;
+    }
+
+    @Override
+    public boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
+        release();
+        var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
+        for (int broker : sources(log)) {
+            if (hasAll(partition, broker, offset, upTo, pace)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasAll(TopicIdPartition partition, int broker, long offset, long upTo, CleaningPace pace) {
+        long next = offset;
+        while (next < upTo) {
+            long from = next;
+            try (var fetched = FetchResult.await(client.fetchFrom(broker, partition, from, MOST_BYTES), timeoutMs)) {
+                var batches = new RecordBatches(fetched.batches().duplicate());
+                while (batches.tryNext() == RecordBatches.Step.BATCH
+                        && batches.batch().isCrcValid()) {
+                    next = batches.batch().nextOffset();
+                }
+                if (next <= from || !pace.spent(fetched.batches().remaining())) {
+                    LOG.info(
+                            "A replica cannot supply its whole log partition={} broker={} offset={} error={}",
+                            partition.topicPartition(),
+                            broker,
+                            next,
+                            fetched.error());
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /// The leader, then the other in-sync replicas.
+    private List<Integer> sources(SegmentedLog log) {
+        MetadataImage now = image.get();
+        TopicImage topic = now.topics().topic(log.topicPartition().topic());
+        PartitionRegistration partition =
+                topic == null ? null : topic.partition(log.topicPartition().partition());
+        if (topic == null || partition == null || !topic.id().equals(log.topicId())) {
+            return List.of();
+        }
+        return Stream.concat(Stream.of(partition.leader()), partition.isr().stream())
+                .distinct()
+                .filter(broker -> {
+                    BrokerRegistration registration = now.cluster().broker(broker);
+                    return broker != localId && registration != null && !registration.fenced();
+                })
+                .toList();
     }
 
     @Override

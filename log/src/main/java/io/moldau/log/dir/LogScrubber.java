@@ -6,6 +6,7 @@ import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
@@ -110,7 +111,9 @@ public final class LogScrubber {
                             damage.what());
                     metrics.mended(log.topicPartition());
                 }
+                case COMPACTED_DIFFERENTLY -> requestFullCopy(log, damage, source, pace);
                 case NOT_TO_BE_HAD -> {
+                    log.needsFullCopy(null);
                     log.hopeless(damage, true);
                     later(log, "no other in-sync replica could supply them");
                 }
@@ -123,6 +126,18 @@ public final class LogScrubber {
         } catch (IOException e) {
             later(log, e.toString());
         }
+    }
+
+    /// This log may hold the only intact copy of other records, so it is given up only for one that was read whole.
+    private void requestFullCopy(PartitionLog log, Damage damage, SoundRecords source, CleaningPace pace) {
+        boolean available = source.hasAll(log, log.view().localLogStartOffset(), log.highWatermark(), pace);
+        log.needsFullCopy(available ? damage : null);
+        log.hopeless(damage, !available);
+        later(
+                log,
+                available
+                        ? "the replicas are compacted differently, so the whole log will be copied"
+                        : "the replicas are compacted differently, and no in-sync replica could supply the whole log");
     }
 
     private void later(PartitionLog log, String reason) {

@@ -6,7 +6,6 @@ import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
-import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
@@ -25,7 +24,10 @@ public final class Mending {
         /// No other replica could give the records.
         NOT_TO_BE_HAD,
         /// The log was cut or deleted meanwhile, or the pace ended it: look at it again.
-        LATER
+        LATER,
+        /// The other replica has other batches at these offsets, because one of the two was compacted further. They
+        /// must not be mixed: a tombstone or a marker could be missing, or a record that one has deleted could return.
+        COMPACTED_DIFFERENTLY
     }
 
     private static final int CHUNK = 256 << 10;
@@ -119,12 +121,14 @@ public final class Mending {
                 return Outcome.MENDED;
             }
             try {
+                int before = mended.sizeInBytes();
                 long fetchedUpTo = fetch(damage, mended);
                 if (fetchedUpTo == NOT_FETCHED) {
                     return Outcome.NOT_TO_BE_HAD;
                 }
-                if (fetchedUpTo < endOffset && damage.toPosition() >= segment.sizeInBytes()) {
-                    endWithBatch(view, mended, endOffset);
+                if (!fills(damage, mended.sizeInBytes() - before)
+                        || (damage.toPosition() >= segment.sizeInBytes() && leavesGap(view, fetchedUpTo, endOffset))) {
+                    return Outcome.COMPACTED_DIFFERENTLY;
                 }
             } finally {
                 source.release();
@@ -153,17 +157,14 @@ public final class Mending {
         to.publish(to.sizeInBytes() + size);
     }
 
-    /// The source has compacted the segment's last batch away. As in compaction, a header stays in its place: recovery
-    /// takes a gap between segments for a loss, unless Kafka left it.
-    private void endWithBatch(SegmentSet view, LogSegment repaired, long endOffset) throws IOException {
-        if (repaired.canHold(endOffset) && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
-            ByteBuffer header = new BatchBuilder()
-                    .baseOffset(endOffset - 1)
-                    .partitionLeaderEpoch(view.leaderEpochs().epochForOffset(endOffset - 1))
-                    .build();
-            repaired.index(RecordBatch.at(header), repaired.sizeInBytes(), indexIntervalBytes);
-            append(repaired, header);
-        }
+    /// The size is all that is known of the corrupt batches. Bytes between two adjacent offsets held no record.
+    private static boolean fills(Damage damage, int fetchedBytes) {
+        return damage.fromOffset() >= damage.toOffset() || fetchedBytes == damage.toPosition() - damage.fromPosition();
+    }
+
+    /// Recovery takes a gap between segments for a loss, unless Kafka left it.
+    private static boolean leavesGap(SegmentSet view, long fetchedUpTo, long endOffset) throws IOException {
+        return fetchedUpTo < endOffset && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset);
     }
 
     /// @return the offset after the last batch that the source has there

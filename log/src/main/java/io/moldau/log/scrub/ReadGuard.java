@@ -28,6 +28,7 @@ public final class ReadGuard {
     public record Admission(int start, int end, @Nullable Damage stoppedAt, List<Damage> found) {}
 
     private volatile List<Damage> damages = List.of();
+    private volatile @Nullable Damage needsFullCopy;
 
     /// All that is known, in no order.
     public List<Damage> damages() {
@@ -187,6 +188,17 @@ public final class ReadGuard {
         damages = damages.stream()
                 .map(known -> isSame(known, damage) ? known.withHopeless(isHopeless) : known)
                 .toList();
+    }
+
+    /// Whether a corrupt range can only be repaired by copying the whole log, and another replica can supply that.
+    public boolean needsFullCopy() {
+        Damage cause = needsFullCopy;
+        return cause != null && isKnown(cause);
+    }
+
+    /// @param cause null if there is no such range, or no such replica
+    public void needsFullCopy(@Nullable Damage cause) {
+        needsFullCopy = cause;
     }
 
     /// Other files have taken the place of those segments, or the log does not have them any more.

@@ -1,5 +1,6 @@
 package io.moldau.log.scrub;
 
+import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ public interface SoundRecords {
     /// @return null if no copy can be asked, or none reaches that far
     @Nullable
     ByteBuffer fetch(SegmentedLog log, long offset, long upTo);
+
+    /// Whether a single other copy can supply all records from `offset` up to `upTo`. Reads them, and may wait.
+    default boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
+        return false;
+    }
 
     /// The bytes of the last fetch are no longer needed.
     default void release() {}

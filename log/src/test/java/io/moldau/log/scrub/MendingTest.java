@@ -7,14 +7,15 @@ import io.moldau.common.Errors;
 import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.log.segment.SegmentedLog;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
-import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 @StagesFaults
 class MendingTest {
@@ -71,13 +72,13 @@ class MendingTest {
     }
 
     @Seeds(count = 30)
-    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesAHeader(long seed) throws IOException {
+    void aBatchThatTheSourceCompactedAwayIsRepairedOnlyByAFullCopy(long seed) throws IOException {
         var random = new Random(seed);
         var damaged = DamagedLog.contiguous(random);
         damaged.log().roll();
         damaged.append(1);
         if (random.nextBoolean()) {
-            // The repair leaves no record in this segment.
+            // The source has no record of this segment.
             damaged.log().roll();
             damaged.append(1);
         }
@@ -94,23 +95,45 @@ class MendingTest {
 
         assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
 
+        assertThat(damaged.log().damages()).singleElement().matches(Damage::hopeless);
+        assertThat(damaged.log().needsFullCopy()).isFalse();
+
+        damaged.time.advanceMillis(60_000);
+        assertThat(scrubber.mendNext(withWholeLog(replica(damaged)), pace)).isTrue();
+
+        assertThat(damaged.log().damages()).singleElement().matches(damage -> !damage.hopeless());
+        assertThat(damaged.log().needsFullCopy()).isTrue();
+
+        damaged.log().advanceLogStartOffset(damaged.log().logEndOffset());
+        assertThat(damaged.log().needsFullCopy()).isFalse();
+    }
+
+    @Seeds(count = 30)
+    void aReplicaThatIsCompactedAlikeRepairsInPlace(long seed) {
+        var damaged = DamagedLog.compacted(new Random(seed));
+        damaged.restart().open();
+        damaged.flip();
+        var scrubber = damaged.fixture.dirs().scrubber();
+        scrubber.scrubNext(pace, WEEK_MS);
+
+        while (scrubber.mendNext(withWholeLog(replica(damaged)), pace)) {}
+
         assertThat(damaged.log().damages()).isEmpty();
-        long last = damaged.written.lastKey() - 1;
-        var header = RecordBatch.at(LogFixture.bytes(damaged.log(), last, last + 1));
-        assertThat(header.baseOffset()).isEqualTo(last);
-        assertThat(header.recordCount()).isZero();
-        damaged.written.put(last, header.slice());
         assertThat(damaged.refused()).isEmpty();
-        switch (random.nextInt(3)) {
-            case 0 -> damaged.fixture.dirs().close();
-            case 1 -> damaged.storage.killProcess();
-            default -> {
-                damaged.log().flush();
-                damaged.storage.cutPower(SimulatedStorage.Unforced.LOST);
+    }
+
+    private static SoundRecords withWholeLog(SoundRecords replica) {
+        return new SoundRecords() {
+            @Override
+            public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
+                return replica.fetch(log, offset, upTo);
             }
-        }
-        assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
-        assertThat(damaged.refused()).isEmpty();
+
+            @Override
+            public boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
+                return true;
+            }
+        };
     }
 
     @Seeds(count = 60)
