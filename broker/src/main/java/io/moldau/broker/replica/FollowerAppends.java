@@ -43,6 +43,9 @@ final class FollowerAppends {
     /// since.
     private int fetchedFrom = -1;
 
+    /// Owned by the mailbox: whether this replica can be elected cleanly.
+    private boolean electable;
+
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
 
@@ -61,6 +64,7 @@ final class FollowerAppends {
     /// Inside the mailbox.
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
+        electable = registration.isr().contains(localId) || registration.elr().contains(localId);
         balancing = registration.isBalancing()
                 && registration.addingReplicas().contains(localId)
                 && !registration.isr().contains(localId);
@@ -201,6 +205,11 @@ final class FollowerAppends {
                         term.leaderId(),
                         term.leaderEpoch());
             }
+            if (!electable && offset > log.view().localLogStartOffset() && offset < log.cleanedUpTo()) {
+                // Compaction has removed earlier values in favor of records that the leader does not have.
+                copyAsideAndTruncate(term, log.view().localLogStartOffset());
+                return;
+            }
             keepAcknowledged(term, Math.max(offset, confirmedEnd));
             log.truncateTo(offset);
             afterCut();
@@ -209,12 +218,21 @@ final class FollowerAppends {
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            if (offset < log.view().logEndOffset()) {
-                partition.services.replication().truncations().keep(log, offset, term);
-            }
-            log.truncateTo(offset);
-            afterCut();
+            // The batches may differ only because the leader has dropped a tombstone or a marker. Without it, the
+            // earlier records here would mean something else.
+            boolean compacted = log.config().compact() || offset < log.cleanedUpTo();
+            boolean whole = !electable && compacted && offset < log.view().logEndOffset();
+            copyAsideAndTruncate(term, whole ? log.view().localLogStartOffset() : offset);
         });
+    }
+
+    /// Inside the mailbox.
+    private void copyAsideAndTruncate(FollowerTerm term, long offset) {
+        if (offset < log.view().logEndOffset()) {
+            partition.services.replication().truncations().keep(log, offset, term);
+        }
+        log.truncateTo(offset);
+        afterCut();
     }
 
     void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.wire.record.BatchBuilder;
 import java.util.List;
 import java.util.Objects;
@@ -117,6 +118,35 @@ class CompactedEpochsTest {
 
         assertThat(broker(1).values()).containsExactly("kept", "last");
         assertThat(broker(1).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
+    }
+
+    @Test
+    void afterAnUncleanElectionItFetchesTheValuesThatItsTruncatedRecordsHadReplaced() {
+        theFirstLeaderWritesOneRecordToBoth();
+        // What compaction leaves of the first record.
+        PartitionLog log = broker(1).partition().log();
+        log.truncateTo(0);
+        log.appendAsFollower(new BatchBuilder()
+                .baseOffset(0)
+                .partitionLeaderEpoch(broker(1).partition().leaderEpoch())
+                .build());
+        broker(1).produce("replaces it");
+        log.setHighWatermark(2);
+        try (var segments = Objects.requireNonNull(log.pinSegments())) {
+            log.cleaned(segments, 2);
+        }
+        broker(1).flush();
+        broker(1).checkpoint();
+        broker(1).crash(false);
+        broker(2).restart();
+        lead(2);
+        broker(2).produce("last");
+
+        broker(1).restart();
+        cluster.pass(2000);
+
+        assertThat(broker(1).values()).containsExactly("committed", "last");
+        assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-0-");
     }
 
     private void theFirstLeaderWritesOneRecordToBoth() {
