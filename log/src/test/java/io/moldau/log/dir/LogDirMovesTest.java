@@ -18,6 +18,7 @@ import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -142,6 +143,19 @@ class LogDirMovesTest {
         machine.finish(machine.begin(SECOND));
         assertThat(machine.log().logDir()).isEqualTo(SECOND);
         assertThat(values(machine.log())).containsExactly("before", large, "after");
+    }
+
+    @Test
+    void theGapsOfAnAdoptedLogMoveWithIt() throws Exception {
+        var machine = new Machine(1);
+        machine.append("one");
+        SegmentGaps.allowUpTo(machine.storage, machine.log().directory(), 1);
+
+        machine.finish(machine.begin(SECOND));
+
+        assertThat(machine.log().logDir()).isEqualTo(SECOND);
+        assertThat(SegmentGaps.allowsBefore(machine.storage, machine.log().directory(), 1))
+                .isTrue();
     }
 
     @Test
