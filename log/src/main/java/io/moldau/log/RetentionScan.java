@@ -5,7 +5,9 @@ import io.moldau.log.retention.RetentionPolicy;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,7 @@ final class RetentionScan {
         var segments = log.segments();
         var seen = new ArrayList<SeenSegment>(segments.length);
         for (int i = 0; i < segments.length; i++) {
-            seen.add(new SeenSegment(segments[i], log.endOf(i)));
+            seen.add(new SeenSegment(log, i));
         }
         var verdict = policy.judge(seen, log.view().logStartOffset(), highWatermark, nowMs);
         if (verdict.ahead() < 0) {
@@ -102,20 +104,48 @@ final class RetentionScan {
         return bases;
     }
 
-    private record SeenSegment(LogSegment segment, long endOffset) implements RetentionPolicy.Segment {
-        @Override
-        public int sizeInBytes() {
-            return segment.sizeInBytes();
+    private record SeenSegment(LogState log, int index) implements RetentionPolicy.Segment {
+        private LogSegment segment() {
+            return log.segments()[index];
         }
 
         @Override
+        public long endOffset() {
+            return log.endOf(index);
+        }
+
+        @Override
+        public int sizeInBytes() {
+            return segment().sizeInBytes();
+        }
+
+        /// A segment that compaction has emptied expires with the next one at the latest. Its file is as young as that
+        /// compaction, and would keep all later segments.
+        @Override
         public long newestMs() throws IOException {
-            return segment.peekMaxTimestamp();
+            var segments = log.segments();
+            int at = index;
+            while (at < segments.length - 1 && segments[at].peekMaxTimestamp() < 0 && hasNoRecords(segments[at])) {
+                at++;
+            }
+            long newest = segments[at].peekMaxTimestamp();
+            return at == index ? newest : Math.min(newest, modifiedMs());
+        }
+
+        private static boolean hasNoRecords(LogSegment segment) throws IOException {
+            int size = segment.sizeInBytes();
+            var header = segment.headers(ByteBuffer.allocate(4096));
+            for (int position = 0; position < size; position = header.nextPosition()) {
+                if (!header.moveTo(position, size) || header.sizeInBytes() > RecordBatch.HEADER_SIZE) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         @Override
         public long modifiedMs() throws IOException {
-            return segment.lastModifiedMs();
+            return segment().lastModifiedMs();
         }
     }
 }

@@ -528,6 +528,26 @@ class LogCleanerTest {
     }
 
     @Test
+    void anEmptiedSegmentExpiresWithTheNextOne() {
+        // Each batch gets a segment, and two are too large to be merged.
+        fixture.config(COMPACT.toBuilder()
+                .delete(true)
+                .retentionMs(30_000)
+                .segmentBytes(100)
+                .build());
+        write("a", "1");
+        write("a", "2");
+        time.advanceMillis(20_000);
+        assertThat(clean()).isTrue();
+        assertThat(contents()).containsExactly("1:a=2");
+        assertThat(log().deleteOldSegments(time.milliseconds())).isZero();
+
+        time.advanceMillis(11_000);
+
+        assertThat(log().deleteOldSegments(time.milliseconds())).isEqualTo(2);
+    }
+
+    @Test
     void theLongestDeleteRetentionKeepsTombstones() {
         fixture.config(COMPACT.toBuilder().deleteRetentionMs(Long.MAX_VALUE).build());
         long writtenMs = time.milliseconds();
