@@ -357,16 +357,6 @@ public final class PartitionLog implements ScrubbedLog {
         reader.hopeless(damage, isHopeless);
     }
 
-    /// See [ReadGuard#needsFullCopy()].
-    public boolean needsFullCopy() {
-        return guard.needsFullCopy();
-    }
-
-    /// See [ReadGuard#needsFullCopy(Damage)].
-    public void needsFullCopy(@Nullable Damage cause) {
-        guard.needsFullCopy(cause);
-    }
-
     /// What is known to be damaged in the log's files, and not mended yet.
     public List<Damage> damages() {
         return reader.damages();

@@ -36,9 +36,11 @@ public final class FetchResult implements AutoCloseable {
                 .orElse(null);
         short code = partition == null ? fetched.errorCode() : partition.errorCode();
         if (partition == null || code != Errors.NONE.code()) {
+            // A throttled response has no partitions.
+            Errors absent =
+                    fetched.throttleTimeMs() > 0 ? Errors.THROTTLING_QUOTA_EXCEEDED : Errors.UNKNOWN_TOPIC_OR_PARTITION;
             response.close();
-            return failed(
-                    ApiError.of(code == Errors.NONE.code() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(code)));
+            return failed(ApiError.of(code == Errors.NONE.code() ? absent : Errors.forCode(code)));
         }
         return new FetchResult(
                 ApiError.NONE,

@@ -4,15 +4,13 @@ import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.metadata.partition.PartitionRegistration;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has replicas copied anew whose log is so damaged that it cannot be opened, or [repaired in
-/// place][PartitionLog#needsFullCopy()].
+/// Has replicas copied anew whose log is so damaged that it cannot be opened.
 ///
 /// A member of the ISR counts as having every committed record, whatever became of its files. So the controller
 /// hears of the loss first, in the form it has for a failed log directory (KIP-858): the replica leads no more, is
@@ -48,15 +46,6 @@ public final class LogRenewal {
             }
             return partition.leader() != localId && active.test(partition.leader()) ? BEGIN_AGAIN : WAIT;
         }
-
-        /// For a log that still serves all but its corrupt records. It stays in an ISR that needs it for writes,
-        /// unless that is so with every replica in sync.
-        static Step ofOpenLog(PartitionRegistration partition, int localId, IntPredicate active, int minIsr) {
-            long others = partition.isr().stream()
-                    .filter(id -> id != localId && active.test(id))
-                    .count();
-            return others < Math.min(minIsr, partition.replicas().size() - 1) ? KEEP : of(partition, localId, active);
-        }
     }
 
     private final LogDirs logs;
@@ -64,9 +53,6 @@ public final class LogRenewal {
     private final DirectoryAssignments assignments;
     private final RecoveryGate gate;
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
-    /// Open logs that were reported as lost and are not set aside yet.
-    private final Set<TopicPartition> leaving = ConcurrentHashMap.newKeySet();
-
     private final Set<TopicPartition> copying = ConcurrentHashMap.newKeySet();
 
     public LogRenewal(LogDirs logs, PartitionRegistry partitions, DirectoryAssignments assignments, RecoveryGate gate) {
@@ -81,12 +67,7 @@ public final class LogRenewal {
         for (PartitionLog log : logs.watchedLogs()) {
             if (log.refusal() != null) {
                 renew(log);
-            } else if (log.needsFullCopy()) {
-                renewOpen(log);
             }
-        }
-        for (TopicPartition partition : leaving) {
-            gate.again(partition, () -> stayIfPossible(partition));
         }
         for (TopicPartition partition : copying) {
             if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
@@ -100,7 +81,7 @@ public final class LogRenewal {
 
     private void renew(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        switch (step(log)) {
+        switch (step(partition)) {
             case KEEP -> {
                 PartitionRegistration registration = partitions.registration(partition);
                 if (registration != null
@@ -124,52 +105,23 @@ public final class LogRenewal {
         }
     }
 
-    private void renewOpen(PartitionLog log) {
-        TopicPartition partition = log.topicPartition();
-        gate.again(partition, () -> {
-            if (logs.get(partition) != log || !log.needsFullCopy()) {
-                return false;
-            }
-            if (step(log) == Step.GIVE_UP_ROLE) {
-                leaving.add(partition);
-                assignments.lostLog(partition);
-            }
-            return beginAgain(log);
-        });
-    }
-
-    /// An open log takes part again if retention has deleted the corrupt records, or the other replicas have failed.
-    private boolean stayIfPossible(TopicPartition partition) {
-        PartitionLog log = logs.get(partition);
-        if ((log == null || !log.needsFullCopy() || step(log) == Step.KEEP) && leaving.remove(partition)) {
-            assignments.found(partition);
-        }
-        return false;
-    }
-
-    private Step step(PartitionLog log) {
-        PartitionRegistration registration = partitions.registration(log.topicPartition());
-        int localId = partitions.localId();
-        if (registration == null || !registration.replicas().contains(localId)) {
-            return Step.WAIT;
-        }
-        IntPredicate active = partitions.image().cluster()::isActive;
-        return log.refusal() == null && partitions.get(log.topicPartition()) instanceof HostedPartition.Online(var it)
-                ? Step.ofOpenLog(registration, localId, active, it.settings().minInsyncReplicas())
-                : Step.of(registration, localId, active);
+    private Step step(TopicPartition partition) {
+        PartitionRegistration registration = partitions.registration(partition);
+        return registration == null || !registration.replicas().contains(partitions.localId())
+                ? Step.WAIT
+                : Step.of(registration, partitions.localId(), partitions.image().cluster()::isActive);
     }
 
     /// On the metadata loader's thread, so that nothing changes meanwhile.
     private boolean beginAgain(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        if (logs.get(partition) != log || step(log) != Step.BEGIN_AGAIN) {
+        if (logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
             return false;
         }
         LOG.warn(
                 "Setting a corrupt log aside, to copy it from the leader partition={} reason={}",
                 partition,
-                Objects.requireNonNullElse(log.refusal(), "the replicas are compacted differently"));
-        leaving.remove(partition);
+                String.valueOf(log.refusal()));
         assignments.lostLog(partition);
         partitions.forget(partition);
         logs.setAsideDamaged(partition);

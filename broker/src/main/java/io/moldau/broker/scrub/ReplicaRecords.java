@@ -2,8 +2,8 @@ package io.moldau.broker.scrub;
 
 import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
+import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
-import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentedLog;
 import io.moldau.metadata.image.BrokerRegistration;
@@ -27,6 +27,7 @@ public final class ReplicaRecords implements SoundRecords {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecords.class);
     private static final int MOST_BYTES = 1 << 20;
+    private static final int THROTTLED_ATTEMPTS = 100;
 
     private final int localId;
     private final PartitionClient client;
@@ -47,7 +48,7 @@ public final class ReplicaRecords implements SoundRecords {
     @Override
     public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
-        for (int broker : sources(log)) {
+        for (int broker : brokers(log)) {
             ByteBuffer batches = fetch(log, broker, offset, upTo);
             if (batches != null) {
                 return batches;
@@ -62,43 +63,31 @@ public final class ReplicaRecords implements SoundRecords {
     }
 
     @Override
-    public boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
-        release();
-        var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
-        for (int broker : sources(log)) {
-            if (hasAll(partition, broker, offset, upTo, pace)) {
-                return true;
-            }
-        }
-        return false;
+    public List<SoundRecords> replicas(SegmentedLog log) {
+        return brokers(log).stream().<SoundRecords>map(Replica::new).toList();
     }
 
-    private boolean hasAll(TopicIdPartition partition, int broker, long offset, long upTo, CleaningPace pace) {
-        long next = offset;
-        while (next < upTo) {
-            long from = next;
-            try (var fetched = FetchResult.await(client.fetchFrom(broker, partition, from, MOST_BYTES), timeoutMs)) {
-                var batches = new RecordBatches(fetched.batches().duplicate());
-                while (batches.tryNext() == RecordBatches.Step.BATCH
-                        && batches.batch().isCrcValid()) {
-                    next = batches.batch().nextOffset();
-                }
-                if (next <= from || !pace.spent(fetched.batches().remaining())) {
-                    LOG.info(
-                            "A replica cannot supply its whole log partition={} broker={} offset={} error={}",
-                            partition.topicPartition(),
-                            broker,
-                            next,
-                            fetched.error());
-                    return false;
-                }
-            }
+    private final class Replica implements SoundRecords {
+        private final int broker;
+
+        Replica(int broker) {
+            this.broker = broker;
         }
-        return true;
+
+        @Override
+        public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
+            release();
+            return brokers(log).contains(broker) ? ReplicaRecords.this.fetch(log, broker, offset, upTo) : null;
+        }
+
+        @Override
+        public void release() {
+            ReplicaRecords.this.release();
+        }
     }
 
     /// The leader, then the other in-sync replicas.
-    private List<Integer> sources(SegmentedLog log) {
+    private List<Integer> brokers(SegmentedLog log) {
         MetadataImage now = image.get();
         TopicImage topic = now.topics().topic(log.topicPartition().topic());
         PartitionRegistration partition =
@@ -125,7 +114,12 @@ public final class ReplicaRecords implements SoundRecords {
 
     private @Nullable ByteBuffer fetch(SegmentedLog log, int broker, long offset, long upTo) {
         var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
-        FetchResult fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES), timeoutMs);
+        FetchResult fetched;
+        int attempts = 0;
+        do {
+            // The broker delays the next request until the quota allows it.
+            fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES), timeoutMs);
+        } while (fetched.error().error() == Errors.THROTTLING_QUOTA_EXCEEDED && ++attempts < THROTTLED_ATTEMPTS);
         lent = fetched;
         if (fetched.error().isFailure()) {
             LOG.info(
@@ -158,7 +152,9 @@ public final class ReplicaRecords implements SoundRecords {
             if (batch.baseOffset() >= upTo) {
                 break;
             }
-            if (batch.baseOffset() < next || batch.nextOffset() > upTo || !batch.isCrcValid()) {
+            if ((end > from ? batch.baseOffset() : batch.lastOffset()) < next
+                    || batch.nextOffset() > upTo
+                    || !batch.isCrcValid()) {
                 // Cut into batches otherwise than here, which does not fit into the hole.
                 return null;
             }

@@ -16,11 +16,7 @@ class LogRenewalTest {
 
     /// Of broker 1, one of three replicas.
     private static Step step(int leader, List<Integer> isr, List<Integer> elr, Uuid directory, Integer... active) {
-        return Step.of(partition(leader, isr, elr, directory), 1, Set.of(active)::contains);
-    }
-
-    private static PartitionRegistration partition(int leader, List<Integer> isr, List<Integer> elr, Uuid directory) {
-        return new PartitionRegistration(
+        var partition = new PartitionRegistration(
                 List.of(1, 2, 3),
                 List.of(directory, DIRECTORY, DIRECTORY),
                 isr,
@@ -32,6 +28,7 @@ class LogRenewalTest {
                 LeaderRecoveryState.RECOVERED,
                 4,
                 9);
+        return Step.of(partition, 1, Set.of(active)::contains);
     }
 
     @Test
@@ -52,19 +49,6 @@ class LogRenewalTest {
         assertThat(step(2, List.of(2), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.GIVE_UP_ROLE);
         assertThat(step(2, List.of(1, 2), List.of(), PartitionRegistration.LOST, 1, 2, 3))
                 .isEqualTo(Step.GIVE_UP_ROLE);
-    }
-
-    @Test
-    void anOpenLogStaysInAnIsrThatNeedsItForWrites() {
-        var two = partition(1, List.of(1, 2), List.of(), DIRECTORY);
-        var three = partition(1, List.of(1, 2, 3), List.of(), DIRECTORY);
-
-        assertThat(Step.ofOpenLog(two, 1, _ -> true, 2)).isEqualTo(Step.KEEP);
-        assertThat(Step.ofOpenLog(three, 1, id -> id != 3, 2)).isEqualTo(Step.KEEP);
-        assertThat(Step.ofOpenLog(two, 1, _ -> true, 1)).isEqualTo(Step.GIVE_UP_ROLE);
-        assertThat(Step.ofOpenLog(three, 1, _ -> true, 2)).isEqualTo(Step.GIVE_UP_ROLE);
-        // Waiting would not help.
-        assertThat(Step.ofOpenLog(three, 1, _ -> true, 3)).isEqualTo(Step.GIVE_UP_ROLE);
     }
 
     @Test

@@ -6,12 +6,13 @@ import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
-import io.moldau.log.scrub.Damage;
+import io.moldau.log.scrub.LogRefetch;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.StorageException;
+import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -100,7 +101,9 @@ public final class LogScrubber {
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
             }
-            switch (new Mending(log, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
+            boolean compacted = log.config().compact() || log.cleanedUpTo() >= 0;
+            var outcome = new Mending(log, log.config().indexIntervalBytes(), source, pace).repair(damage, compacted);
+            switch (outcome == Mending.Outcome.COMPACTED_DIFFERENTLY ? refetch(log, source, pace) : outcome) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     LOG.info(
@@ -111,15 +114,17 @@ public final class LogScrubber {
                             damage.what());
                     metrics.mended(log.topicPartition());
                 }
-                case COMPACTED_DIFFERENTLY -> requestFullCopy(log, damage, source, pace);
+                case COMPACTED_DIFFERENTLY -> {
+                    log.hopeless(damage, true);
+                    later(log, "the replicas are compacted differently, and none could supply the whole log");
+                }
                 case NOT_TO_BE_HAD -> {
-                    log.needsFullCopy(null);
                     log.hopeless(damage, true);
                     later(log, "no other in-sync replica could supply them");
                 }
                 case LATER -> later(log, "the log changed meanwhile");
             }
-        } catch (CorruptLogException | ApiException e) {
+        } catch (CorruptLogException | ApiException | MalformedMessageException e) {
             later(log, String.valueOf(e.getMessage()));
         } catch (StorageException e) {
             later(log, "its log directory failed");
@@ -128,16 +133,30 @@ public final class LogScrubber {
         }
     }
 
-    /// This log may hold the only intact copy of other records, so it is given up only for one that was read whole.
-    private void requestFullCopy(PartitionLog log, Damage damage, SoundRecords source, CleaningPace pace) {
-        boolean available = source.hasAll(log, log.view().localLogStartOffset(), log.highWatermark(), pace);
-        log.needsFullCopy(available ? damage : null);
-        log.hopeless(damage, !available);
-        later(
-                log,
-                available
-                        ? "the replicas are compacted differently, so the whole log will be copied"
-                        : "the replicas are compacted differently, and no in-sync replica could supply the whole log");
+    private static Mending.Outcome refetch(PartitionLog log, SoundRecords source, CleaningPace pace)
+            throws IOException {
+        LOG.info(
+                "Fetching a corrupt log again, as the replicas are compacted differently partition={}",
+                log.topicPartition());
+        // A replica that has copied a compacted log has compacted records in its active segment too.
+        log.roll();
+        for (SoundRecords replica : source.replicas(log)) {
+            try (var view = log.pinSegments()) {
+                if (view == null) {
+                    return Mending.Outcome.LATER;
+                }
+                // The source may have values that a tombstone here replaces: the next compaction must read all keys.
+                log.cleaned(view, view.localLogStartOffset());
+                var config = log.config();
+                var outcome = new LogRefetch(
+                                log, view, config.segmentBytes(), config.indexIntervalBytes(), replica, pace)
+                        .run();
+                if (outcome != Mending.Outcome.NOT_TO_BE_HAD) {
+                    return outcome;
+                }
+            }
+        }
+        return Mending.Outcome.COMPACTED_DIFFERENTLY;
     }
 
     private void later(PartitionLog log, String reason) {

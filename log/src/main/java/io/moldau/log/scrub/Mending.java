@@ -6,8 +6,6 @@ import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
-import io.moldau.wire.record.RecordBatch;
-import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -31,7 +29,6 @@ public final class Mending {
     }
 
     private static final int CHUNK = 256 << 10;
-    private static final long NOT_FETCHED = -1;
 
     private final SegmentedLog log;
     private final int indexIntervalBytes;
@@ -51,6 +48,11 @@ public final class Mending {
     ///
     /// @throws IOException if the disk fails
     public Outcome mend(Damage damage) throws IOException {
+        return repair(damage, true);
+    }
+
+    /// [#mend], for a caller that knows whether any replica may have `compacted` the log.
+    public Outcome repair(Damage damage, boolean compacted) throws IOException {
         try (var view = log.pinSegments()) {
             if (view == null) {
                 return Outcome.LATER;
@@ -58,18 +60,18 @@ public final class Mending {
             var segments = view.segments();
             for (int i = 0; i + 1 < segments.size(); i++) {
                 if (segments.get(i).baseOffset() == damage.segment()) {
-                    return mend(view, segments.get(i), view.endOf(i));
+                    return mend(view, segments.get(i), view.endOf(i), compacted);
                 }
             }
             return Outcome.LATER;
         }
     }
 
-    private Outcome mend(SegmentSet view, LogSegment segment, long endOffset) throws IOException {
+    private Outcome mend(SegmentSet view, LogSegment segment, long endOffset, boolean compacted) throws IOException {
         var mended = log.createCleaned(segment.baseOffset());
         boolean used = false;
         try {
-            var outcome = write(view, segment, mended, endOffset);
+            var outcome = write(view, segment, mended, endOffset, compacted);
             if (outcome == Outcome.MENDED) {
                 var aborted = segment.transactionIndex().cursor(Long.MIN_VALUE);
                 for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
@@ -90,7 +92,8 @@ public final class Mending {
         }
     }
 
-    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {
+    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset, boolean compacted) throws IOException {
+        var batches = new FetchedBatches(log, source, view.localLogStartOffset(), indexIntervalBytes, pace);
         var check = new SegmentCheck(
                 segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()), checking);
         int copyFrom = 0;
@@ -120,18 +123,14 @@ public final class Mending {
             if (damage == null) {
                 return Outcome.MENDED;
             }
-            try {
-                int before = mended.sizeInBytes();
-                long fetchedUpTo = fetch(damage, mended);
-                if (fetchedUpTo == NOT_FETCHED) {
-                    return Outcome.NOT_TO_BE_HAD;
-                }
-                if (!fills(damage, mended.sizeInBytes() - before)
-                        || (damage.toPosition() >= segment.sizeInBytes() && leavesGap(view, fetchedUpTo, endOffset))) {
-                    return Outcome.COMPACTED_DIFFERENTLY;
-                }
-            } finally {
-                source.release();
+            int before = mended.sizeInBytes();
+            long fetchedUpTo = batches.append(damage.fromOffset(), damage.toOffset(), mended, _ -> {});
+            if (fetchedUpTo == FetchedBatches.NOT_FETCHED) {
+                return Outcome.NOT_TO_BE_HAD;
+            }
+            if (!fills(damage, mended.sizeInBytes() - before, view.localLogStartOffset(), compacted)
+                    || (damage.toPosition() >= segment.sizeInBytes() && leavesGap(view, fetchedUpTo, endOffset))) {
+                return Outcome.COMPACTED_DIFFERENTLY;
             }
             check.skip();
             copyFrom = check.nextPosition();
@@ -146,49 +145,21 @@ public final class Mending {
             if (read <= 0) {
                 throw new IOException("'" + from.path() + "' ends at byte " + at + " of " + end);
             }
-            append(to, copy.flip());
+            FetchedBatches.write(to, copy.flip());
             at += read;
         }
     }
 
-    private static void append(LogSegment to, ByteBuffer bytes) throws IOException {
-        int size = bytes.remaining();
-        to.write(bytes);
-        to.publish(to.sizeInBytes() + size);
-    }
-
-    /// The size is all that is known of the corrupt batches. Bytes between two adjacent offsets held no record.
-    private static boolean fills(Damage damage, int fetchedBytes) {
-        return damage.fromOffset() >= damage.toOffset() || fetchedBytes == damage.toPosition() - damage.fromPosition();
+    /// The size is all that is known of the corrupt batches. It proves nothing if some of them are below the log start.
+    private static boolean fills(Damage damage, int fetchedBytes, long logStartOffset, boolean compacted) {
+        boolean hasRecords = Math.max(damage.fromOffset(), logStartOffset) < damage.toOffset();
+        return !hasRecords
+                || fetchedBytes == damage.toPosition() - damage.fromPosition()
+                || (damage.fromOffset() < logStartOffset && !compacted);
     }
 
     /// Recovery takes a gap between segments for a loss, unless Kafka left it.
     private static boolean leavesGap(SegmentSet view, long fetchedUpTo, long endOffset) throws IOException {
         return fetchedUpTo < endOffset && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset);
-    }
-
-    /// @return the offset after the last batch that the source has there
-    private long fetch(Damage damage, LogSegment repaired) throws IOException {
-        long next = damage.fromOffset();
-        while (next < damage.toOffset()) {
-            var fetched = source.fetch(log, next, damage.toOffset());
-            if (fetched == null) {
-                return NOT_FETCHED;
-            }
-            if (!fetched.hasRemaining()) {
-                // The source has compacted the rest away.
-                break;
-            }
-            int position = repaired.sizeInBytes();
-            var batches = new RecordBatches(fetched.duplicate());
-            while (batches.tryNext() == RecordBatches.Step.BATCH) {
-                RecordBatch batch = batches.batch();
-                repaired.index(batch, position, indexIntervalBytes);
-                position += batch.sizeInBytes();
-                next = batch.nextOffset();
-            }
-            append(repaired, fetched);
-        }
-        return next;
     }
 }

@@ -28,7 +28,6 @@ public final class ReadGuard {
     public record Admission(int start, int end, @Nullable Damage stoppedAt, List<Damage> found) {}
 
     private volatile List<Damage> damages = List.of();
-    private volatile @Nullable Damage needsFullCopy;
 
     /// All that is known, in no order.
     public List<Damage> damages() {
@@ -145,8 +144,8 @@ public final class ReadGuard {
         return damage.hopeless()
                 ? new ApiException(
                         Errors.CORRUPT_MESSAGE,
-                        records + ". No other in-sync replica has them: continue from offset " + damage.toOffset()
-                                + ", or restore the file")
+                        records + ". No other in-sync replica can supply them: continue from offset "
+                                + damage.toOffset() + ", or restore the file")
                 // A client comes back for this by itself.
                 : new ApiException(Errors.KAFKA_STORAGE_ERROR, records + ". They are fetched from another replica");
     }
@@ -188,17 +187,6 @@ public final class ReadGuard {
         damages = damages.stream()
                 .map(known -> isSame(known, damage) ? known.withHopeless(isHopeless) : known)
                 .toList();
-    }
-
-    /// Whether a corrupt range can only be repaired by copying the whole log, and another replica can supply that.
-    public boolean needsFullCopy() {
-        Damage cause = needsFullCopy;
-        return cause != null && isKnown(cause);
-    }
-
-    /// @param cause null if there is no such range, or no such replica
-    public void needsFullCopy(@Nullable Damage cause) {
-        needsFullCopy = cause;
     }
 
     /// Other files have taken the place of those segments, or the log does not have them any more.

@@ -1,8 +1,8 @@
 package io.moldau.log.scrub;
 
-import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Another copy of a log's records.
@@ -12,16 +12,17 @@ public interface SoundRecords {
     /// For a log that has no other copy.
     SoundRecords NONE = (log, offset, upTo) -> null;
 
-    /// Some whole, sound batches from `offset` on, all below `upTo`; empty if the copy has none there (any more), as
+    /// Some whole, sound batches from the one that holds `offset` on, all below `upTo`; empty if the copy has none
+    /// there (any more), as
     /// after a compaction. May wait.
     ///
     /// @return null if no copy can be asked, or none reaches that far
     @Nullable
     ByteBuffer fetch(SegmentedLog log, long offset, long upTo);
 
-    /// Whether a single other copy can supply all records from `offset` up to `upTo`. Reads them, and may wait.
-    default boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
-        return false;
+    /// Each replica that [#fetch] may choose from, as a source of its own.
+    default List<SoundRecords> replicas(SegmentedLog log) {
+        return List.of(this);
     }
 
     /// The bytes of the last fetch are no longer needed.

@@ -7,15 +7,14 @@ import io.moldau.common.Errors;
 import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
-import io.moldau.log.segment.SegmentedLog;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 
 @StagesFaults
 class MendingTest {
@@ -72,13 +71,13 @@ class MendingTest {
     }
 
     @Seeds(count = 30)
-    void aBatchThatTheSourceCompactedAwayIsRepairedOnlyByAFullCopy(long seed) throws IOException {
+    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesNoGapBetweenSegments(long seed) throws IOException {
         var random = new Random(seed);
         var damaged = DamagedLog.contiguous(random);
         damaged.log().roll();
         damaged.append(1);
         if (random.nextBoolean()) {
-            // The source has no record of this segment.
+            // The repair leaves no record in this segment.
             damaged.log().roll();
             damaged.append(1);
         }
@@ -95,45 +94,66 @@ class MendingTest {
 
         assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
 
-        assertThat(damaged.log().damages()).singleElement().matches(Damage::hopeless);
-        assertThat(damaged.log().needsFullCopy()).isFalse();
-
-        damaged.time.advanceMillis(60_000);
-        assertThat(scrubber.mendNext(withWholeLog(replica(damaged)), pace)).isTrue();
-
-        assertThat(damaged.log().damages()).singleElement().matches(damage -> !damage.hopeless());
-        assertThat(damaged.log().needsFullCopy()).isTrue();
-
-        damaged.log().advanceLogStartOffset(damaged.log().logEndOffset());
-        assertThat(damaged.log().needsFullCopy()).isFalse();
+        assertThat(damaged.log().damages()).isEmpty();
+        long last = damaged.written.lastKey() - 1;
+        // Unless the segment was merged with the next one.
+        if (damaged.storage.exists(SegmentFiles.path(DamagedLog.PARTITION, last + 1, SegmentFiles.LOG))) {
+            var header = RecordBatch.at(LogFixture.bytes(damaged.log(), last, last + 1));
+            assertThat(header.baseOffset()).isEqualTo(last);
+            assertThat(header.recordCount()).isZero();
+            damaged.written.put(last, header.slice());
+        }
+        assertThat(damaged.refused()).isEmpty();
+        switch (random.nextInt(3)) {
+            case 0 -> damaged.fixture.dirs().close();
+            case 1 -> damaged.storage.killProcess();
+            default -> {
+                damaged.log().flush();
+                damaged.storage.cutPower(SimulatedStorage.Unforced.LOST);
+            }
+        }
+        assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
+        assertThat(damaged.refused()).isEmpty();
     }
 
     @Seeds(count = 30)
-    void aReplicaThatIsCompactedAlikeRepairsInPlace(long seed) {
+    void aReplicaThatIsCompactedAlikeIsAskedForTheCorruptRangeOnly(long seed) {
         var damaged = DamagedLog.compacted(new Random(seed));
         damaged.restart().open();
         damaged.flip();
         var scrubber = damaged.fixture.dirs().scrubber();
         scrubber.scrubNext(pace, WEEK_MS);
+        Damage damage = damaged.log().damages().getFirst();
 
-        while (scrubber.mendNext(withWholeLog(replica(damaged)), pace)) {}
+        scrubber.mendNext(
+                (log, offset, upTo) -> damage.holds(offset) ? replica(damaged).fetch(log, offset, upTo) : null, pace);
 
         assertThat(damaged.log().damages()).isEmpty();
         assertThat(damaged.refused()).isEmpty();
     }
 
-    private static SoundRecords withWholeLog(SoundRecords replica) {
-        return new SoundRecords() {
-            @Override
-            public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
-                return replica.fetch(log, offset, upTo);
-            }
+    @Seeds(count = 30)
+    void corruptRecordsBelowTheLogStartDoNotPreventARepair(long seed) throws IOException {
+        var damaged = DamagedLog.contiguous(new Random(seed));
+        long start;
+        try (var log = Objects.requireNonNull(damaged.log().pinSegments())) {
+            var segment = log.segments().getFirst();
+            damaged.storage.flipBit(segment.path(), RecordBatch.HEADER_SIZE * 8L);
+            damaged.storage.flipBit(segment.path(), segment.sizeInBytes() * 8L - 1);
+            start = damaged.written.higherKey(0L);
+        }
+        damaged.log().advanceLogStartOffset(start);
+        damaged.written.headMap(start).clear();
+        damaged.time.advanceMillis(WEEK_MS);
+        var scrubber = damaged.fixture.dirs().scrubber();
+        scrubber.scrubNext(pace, WEEK_MS);
 
-            @Override
-            public boolean hasAll(SegmentedLog log, long offset, long upTo, CleaningPace pace) {
-                return true;
-            }
-        };
+        scrubber.mendNext(
+                (log, offset, upTo) -> offset < start ? null : replica(damaged).fetch(log, offset, upTo), pace);
+
+        assertThat(damaged.log().damages()).isEmpty();
+        damaged.restart();
+        assertThat(damaged.refused()).isEmpty();
     }
 
     @Seeds(count = 60)
