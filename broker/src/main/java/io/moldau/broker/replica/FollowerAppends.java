@@ -205,8 +205,8 @@ final class FollowerAppends {
                         term.leaderId(),
                         term.leaderEpoch());
             }
-            if (!electable && offset > log.view().localLogStartOffset() && offset < log.cleanedUpTo()) {
-                // Compaction has removed earlier values in favor of records that the leader does not have.
+            if (!electable && offset > log.view().localLogStartOffset() && offset < compactedUpTo()) {
+                // Compaction may have removed earlier values in favor of records that the leader does not have.
                 copyAsideAndTruncate(term, log.view().localLogStartOffset());
                 return;
             }
@@ -224,6 +224,11 @@ final class FollowerAppends {
             boolean whole = !electable && compacted && offset < log.view().logEndOffset();
             copyAsideAndTruncate(term, whole ? log.view().localLogStartOffset() : offset);
         });
+    }
+
+    /// An upper bound: the records may have been compacted before this replica fetched them.
+    private long compactedUpTo() {
+        return Math.max(log.cleanedUpTo(), log.config().compact() ? partition.highWatermark() : -1);
     }
 
     /// Inside the mailbox.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
 import io.moldau.common.hazard.Hazard;
+import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.wire.record.BatchBuilder;
 import java.util.List;
@@ -120,8 +121,9 @@ class CompactedEpochsTest {
         assertThat(broker(1).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
     }
 
-    @Test
-    void afterAnUncleanElectionItFetchesTheValuesThatItsTruncatedRecordsHadReplaced() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterAnUncleanElectionItFetchesTheValuesThatItsTruncatedRecordsHadReplaced(boolean compactedHere) {
         theFirstLeaderWritesOneRecordToBoth();
         // What compaction leaves of the first record.
         PartitionLog log = broker(1).partition().log();
@@ -132,8 +134,10 @@ class CompactedEpochsTest {
                 .build());
         broker(1).produce("replaces it");
         log.setHighWatermark(2);
-        try (var segments = Objects.requireNonNull(log.pinSegments())) {
-            log.cleaned(segments, 2);
+        if (compactedHere) {
+            try (var segments = Objects.requireNonNull(log.pinSegments())) {
+                log.cleaned(segments, 2);
+            }
         }
         broker(1).flush();
         broker(1).checkpoint();
@@ -141,7 +145,10 @@ class CompactedEpochsTest {
         broker(2).restart();
         lead(2);
         broker(2).produce("last");
+        cluster.settle();
 
+        cluster.logConfig =
+                LogConfig.DEFAULTS.toBuilder().compact(!compactedHere).build();
         broker(1).restart();
         cluster.pass(2000);
 

@@ -125,6 +125,7 @@ final class ReplicaCluster implements AutoCloseable {
 
     /// Takes effect with the next election.
     TierSettings tier = TierSettings.OFF;
+    LogConfig logConfig = LogConfig.DEFAULTS;
 
     /// Most bytes a follower fetches at a time.
     int fetchMaxBytes = 1 << 20;
@@ -376,12 +377,7 @@ final class ReplicaCluster implements AutoCloseable {
             publisher = new PartitionChangesPublisher(
                     partitions,
                     (of, topic) -> new TopicSettings(
-                            LogConfig.DEFAULTS,
-                            minInsyncReplicas,
-                            durability,
-                            throttledLeaders,
-                            throttledFollowers,
-                            tier));
+                            logConfig, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tier));
             fetchers = new ReplicaFetchers(
                     partitions,
                     this::epoch,
