@@ -70,6 +70,7 @@ final class LogDirJournal {
     // Taken before the lock of the journal itself; while it is held the open file is not closed.
     private final Object forcing = new Object();
     private final boolean notesMayBeMissing;
+    private final boolean onlyLastNotesMissing;
     private long generation;
     private @Nullable LogFile journal;
     private long journalSize;
@@ -80,8 +81,15 @@ final class LogDirJournal {
     // Written by whoever forces; notes up to this one are durable.
     private volatile long forcedNotes;
 
-    private LogDirJournal(LogStorage storage, Path logDir, Replay replay, long generation, boolean notesMayBeMissing) {
+    private LogDirJournal(
+            LogStorage storage,
+            Path logDir,
+            Replay replay,
+            long generation,
+            boolean notesMayBeMissing,
+            boolean onlyLastNotesMissing) {
         this.notesMayBeMissing = notesMayBeMissing;
+        this.onlyLastNotesMissing = onlyLastNotesMissing;
         this.storage = storage;
         this.logDir = logDir;
         this.directoryId = replay.directoryId;
@@ -135,7 +143,13 @@ final class LogDirJournal {
         if (notesMayBeMissing && !(clean && newer.isEmpty())) {
             replay.logs.values().forEach(RememberedLog::machineFailed);
         }
-        return new LogDirJournal(storage, logDir, replay, generation, notesMayBeMissing);
+        return new LogDirJournal(
+                storage,
+                logDir,
+                replay,
+                generation,
+                notesMayBeMissing,
+                !damaged && !lacking && !newer.isEmpty() && !replay.sameBoot);
     }
 
     /// Reads only the headers of the checkpoint and the journals.
@@ -178,7 +192,7 @@ final class LogDirJournal {
             }
         }
         return new LogDirJournal(
-                storage, logDir, new Replay(storage.bootId(), directoryId(storage, logDir)), -1, false);
+                storage, logDir, new Replay(storage.bootId(), directoryId(storage, logDir)), -1, false, false);
     }
 
     /// Whether the machine failed while this program used the directory, or its notes are damaged:
@@ -186,6 +200,12 @@ final class LogDirJournal {
     /// by somebody else.
     boolean notesMayBeMissing() {
         return notesMayBeMissing;
+    }
+
+    /// Whether the machine failed and the fsynced notes were read. A partition that they do not name was created just
+    /// before; Kafka's checkpoint files then describe an earlier log of that name, if any.
+    boolean onlyLastNotesMissing() {
+        return onlyLastNotesMissing;
     }
 
     synchronized Map<TopicPartition, LogSummary> summaries() {

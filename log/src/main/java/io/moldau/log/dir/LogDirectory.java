@@ -172,7 +172,7 @@ final class LogDirectory implements LogJournal {
             boolean clean)
             throws IOException {
         var leftovers = new ArrayList<Path>();
-        Map<TopicPartition, Long> recoveryPoints = null;
+        Map<TopicPartition, Long> recoveryPoints = journal.onlyLastNotesMissing() ? Map.of() : null;
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {

@@ -25,10 +25,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class LogDirsTest {
@@ -60,6 +62,40 @@ class LogDirsTest {
                 .append(time.milliseconds(), null, new byte[10])
                 .build();
         log.appendAsLeader(batch, Math.max(1, log.view().latestEpoch()), AppendOrigin.CLIENT, time.milliseconds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogCreatedJustBeforeACrashDoesNotInheritTheOffsetsOfADeletedOne(boolean powerLoss) throws Exception {
+        var dirs = open(FIRST);
+        var deleted = dirs.getOrCreate(partition(0), LogConfig.DEFAULTS);
+        for (int i = 0; i < 5; i++) {
+            append(deleted);
+        }
+        deleted.setHighWatermark(5);
+        deleted.advanceLogStartOffset(4);
+        deleted.flush();
+        try (var segments = Objects.requireNonNull(deleted.pinSegments())) {
+            deleted.cleaned(segments, 5);
+        }
+        dirs.checkpoint();
+        dirs.delete(partition(0).topicPartition());
+        var again = new TopicIdPartition(new Uuid(3, 4), partition(0).topicPartition());
+        var created = dirs.getOrCreate(again, LogConfig.DEFAULTS);
+        append(created);
+        created.flush();
+        if (powerLoss) {
+            simulated.cutPower(SimulatedStorage.Unforced.LOST);
+        } else {
+            simulated.killProcess();
+        }
+
+        var log = open(FIRST).getOrCreate(again, LogConfig.DEFAULTS);
+
+        log.open();
+        assertThat(log.logStartOffset()).isZero();
+        assertThat(log.logEndOffset()).isOne();
+        assertThat(log.cleanedUpTo()).isNegative();
     }
 
     @Test
