@@ -27,6 +27,10 @@ final class DelayedRecords {
         }
     }
 
+    /// A delivered record was the first of its key, even if one that was read later is due earlier.
+    private static final Comparator<Reopened> TURNS =
+            Comparator.<Reopened, Boolean>comparing(it -> it.deliveries() == 0).thenComparing(Reopened::place);
+
     private final MemoryShare memory;
     private final DueIndex index;
     private final long from;
@@ -224,13 +228,9 @@ final class DelayedRecords {
         if (ofKey == null) {
             return List.of();
         }
-        ofKey.sort(Comparator.comparing(Reopened::place));
-        int count = ofKey.size();
-        while (count > 0 && !precedes(ofKey.get(count - 1), later)) {
-            count--;
-        }
-        List<Reopened> taken = List.copyOf(ofKey.subList(0, count));
-        ofKey.subList(0, count).clear();
+        List<Reopened> taken =
+                ofKey.stream().filter(it -> precedes(it, later)).sorted(TURNS).toList();
+        ofKey.removeIf(it -> precedes(it, later));
         taken.forEach(it -> storedOpen.remove(it.facts().offset()));
         return taken;
     }
@@ -251,7 +251,7 @@ final class DelayedRecords {
         }
         List<Reopened> all = reopenedByKey.values().stream()
                 .flatMap(List::stream)
-                .sorted(Comparator.comparing(Reopened::place))
+                .sorted(TURNS)
                 .toList();
         reopenedByKey.clear();
         storedOpen.clear();

@@ -328,6 +328,20 @@ class QueueRecordsTest {
     }
 
     @Test
+    void afterALoadARecordThatWasWrittenLateKeepsItsTurn() throws IOException {
+        append(1, 900, RecordFacts.NEVER);
+        nowMs = 1_000;
+        QueueRecords queue = load(ORDERED_DELAYS);
+        assertThat(fetch(queue)).containsExactly(0L);
+        append(1, -1, RecordFacts.NEVER);
+        append(1, 800, RecordFacts.NEVER);
+        assertThat(fetch(queue)).isEmpty();
+        acknowledge(queue, List.of(0L), Acknowledgement.RELEASE);
+
+        assertThat(drain(load(ORDERED_DELAYS))).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
     void inABacklogNoRecordPassesOneWithItsKeyThatWasDueBeforeIt() throws IOException {
         for (int i = 1; i <= 1_500; i++) {
             append(i, 0, RecordFacts.NEVER);
