@@ -88,6 +88,7 @@ final class LeaderChecker {
                             id,
                             highWatermark,
                             lastStable,
+                            partition.log().view().logStartOffset(),
                             logs.mirror(node.id(), id),
                             logs.loadedUpTo(node.id(), id));
         }

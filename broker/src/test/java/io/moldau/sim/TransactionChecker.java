@@ -299,18 +299,24 @@ final class TransactionChecker {
     /// @param loaded what the leader has in its log, up to where it was when it was last read from the disk: of a
     ///     marker there it does not know any more that it is above its high watermark, as in Kafka. That does no
     ///     harm, for how a transaction ends was decided before.
+    /// @param logStart retention may have deleted the start of such a transaction while the high watermark was higher
     void lastStable(
             SimulatedNode leader,
             TopicIdPartition id,
             long highWatermark,
             long lastStable,
+            long logStart,
             ReplicaMirror loaded,
             int loadedUpTo) {
         long expected = highWatermark;
         for (Span span : log(id).spans) {
-            if (span.isOpenBelow(highWatermark)
-                    && !(lastStable > span.first && isEndedIn(loaded, loadedUpTo, id, span))) {
+            if (!span.isOpenBelow(highWatermark)) {
+                continue;
+            }
+            if (!(lastStable > span.first && isEndedIn(loaded, loadedUpTo, id, span))) {
                 expected = Math.min(expected, span.first);
+            } else if (lastStable == logStart) {
+                expected = Math.min(expected, logStart);
             }
         }
         if (lastStable != expected) {
