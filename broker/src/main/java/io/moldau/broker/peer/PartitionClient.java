@@ -115,7 +115,13 @@ public final class PartitionClient {
 
     /// The same from any replica (KIP-392), and with the empty batches that a repair needs.
     public CompletableFuture<FetchResult> fetchFrom(int broker, TopicIdPartition partition, long offset, int maxBytes) {
-        return fetchFrom(broker, partition, offset, maxBytes, 0, DEBUGGING_REPLICA_ID);
+        return fetchFrom(broker, partition, offset, maxBytes, 0);
+    }
+
+    /// @param waitMs for the offset to be committed there
+    public CompletableFuture<FetchResult> fetchFrom(
+            int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs) {
+        return fetchFrom(broker, partition, offset, maxBytes, waitMs, DEBUGGING_REPLICA_ID);
     }
 
     private CompletableFuture<FetchResult> fetchFrom(

@@ -29,6 +29,9 @@ public final class ReplicaRecords implements SoundRecords {
     private static final int MOST_BYTES = 1 << 20;
     private static final int THROTTLED_ATTEMPTS = 100;
 
+    /// A follower's high watermark trails the leader's by one fetch.
+    private static final int WAIT_MS = 1_000;
+
     private final int localId;
     private final PartitionClient client;
     private final Supplier<MetadataImage> image;
@@ -118,7 +121,7 @@ public final class ReplicaRecords implements SoundRecords {
         int attempts = 0;
         do {
             // The broker delays the next request until the quota allows it.
-            fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES), timeoutMs);
+            fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES, WAIT_MS), timeoutMs);
         } while (fetched.error().error() == Errors.THROTTLING_QUOTA_EXCEEDED && ++attempts < THROTTLED_ATTEMPTS);
         lent = fetched;
         if (fetched.error().isFailure()) {
