@@ -7,6 +7,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.append.AppendRules;
+import io.moldau.log.clean.CopiedCompaction;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.IdleBytes;
@@ -317,6 +318,20 @@ public final class PartitionLog implements ScrubbedLog {
     /// Whether compaction has left no batch from `offset` to `end`, exclusive. False if a header there is corrupt.
     public boolean isGap(long offset, long end) {
         return reader.provenEndOfEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH, end) <= offset;
+    }
+
+    /// Whether compaction, here or at a leader, may have removed records in favor of those from `offset` on. Reads the
+    /// disk.
+    public boolean mayBeCompactedBeyond(long offset) {
+        if (offset < cleanedUpTo()) {
+            return true;
+        }
+        try (var segments = config().compact() && offset < highWatermark() ? pinSegments() : null) {
+            return segments != null
+                    && CopiedCompaction.isIn(segments, environment.scratch().get());
+        } catch (IOException e) {
+            throw failed(e);
+        }
     }
 
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.

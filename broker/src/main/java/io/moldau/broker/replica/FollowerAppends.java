@@ -205,38 +205,38 @@ final class FollowerAppends {
                         term.leaderId(),
                         term.leaderEpoch());
             }
-            if (!electable && offset > log.view().localLogStartOffset() && offset < compactedUpTo()) {
-                // Compaction may have removed earlier values in favor of records that the leader does not have.
-                copyAsideAndTruncate(term, log.view().localLogStartOffset());
-                return;
-            }
             keepAcknowledged(term, Math.max(offset, confirmedEnd));
-            log.truncateTo(offset);
-            afterCut();
+            // Compaction may have removed earlier values in favor of records that the leader does not have.
+            truncate(offset, log.mayBeCompactedBeyond(offset));
         });
     }
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            // The batches may differ only because the leader has dropped a tombstone or a marker. Without it, the
-            // earlier records here would mean something else.
-            boolean compacted = log.config().compact() || offset < log.cleanedUpTo();
-            boolean whole = !electable && compacted && offset < log.view().logEndOffset();
-            copyAsideAndTruncate(term, whole ? log.view().localLogStartOffset() : offset);
+            boolean differs = offset < log.view().logEndOffset();
+            if (differs) {
+                partition.services.replication().truncations().keep(log, offset, term);
+            }
+            // The batches may differ only because the leader has dropped a tombstone or a marker.
+            truncate(offset, differs && (log.config().compact() || offset < log.cleanedUpTo()));
         });
     }
 
-    /// An upper bound: the records may have been compacted before this replica fetched them.
-    private long compactedUpTo() {
-        return Math.max(log.cleanedUpTo(), log.config().compact() ? partition.highWatermark() : -1);
-    }
-
     /// Inside the mailbox.
-    private void copyAsideAndTruncate(FollowerTerm term, long offset) {
-        if (offset < log.view().logEndOffset()) {
-            partition.services.replication().truncations().keep(log, offset, term);
+    ///
+    /// @param changesEarlierRecords whether the records before `offset` mean something else without the later ones.
+    ///     They are then fetched again too, unless this replica may be elected meanwhile
+    private void truncate(long offset, boolean changesEarlierRecords) {
+        long start = log.view().localLogStartOffset();
+        if (changesEarlierRecords && !electable && start < offset) {
+            LOG.info(
+                    "Fetching a compacted log again after a truncation partition={} offset={}",
+                    partition.topicPartition(),
+                    offset);
+            log.truncateTo(start);
+        } else {
+            log.truncateTo(offset);
         }
-        log.truncateTo(offset);
         afterCut();
     }
 

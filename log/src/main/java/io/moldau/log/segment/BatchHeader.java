@@ -99,6 +99,10 @@ public final class BatchHeader {
         return baseOffset() + chunk.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET);
     }
 
+    public int recordCount() {
+        return chunk.getInt(at + RecordBatch.RECORD_COUNT_OFFSET);
+    }
+
     public long maxTimestamp() {
         return chunk.getLong(at + RecordBatch.MAX_TIMESTAMP_OFFSET);
     }

@@ -153,7 +153,7 @@ class CompactedEpochsTest {
         cluster.pass(2000);
 
         assertThat(broker(1).values()).containsExactly("committed", "last");
-        assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-0-");
+        assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-1-");
     }
 
     private void theFirstLeaderWritesOneRecordToBoth() {
