@@ -299,7 +299,7 @@ final class TransactionChecker {
     /// @param loaded what the leader has in its log, up to where it was when it was last read from the disk: of a
     ///     marker there it does not know any more that it is above its high watermark, as in Kafka. That does no
     ///     harm, for how a transaction ends was decided before.
-    /// @param logStart retention may have deleted the start of such a transaction while the high watermark was higher
+    /// @param logStart retention may have deleted such a transaction's start before the high watermark fell back
     void lastStable(
             SimulatedNode leader,
             TopicIdPartition id,
