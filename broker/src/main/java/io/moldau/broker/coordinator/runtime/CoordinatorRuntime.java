@@ -103,7 +103,11 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> {
                 current.close();
             }
             var runner = new ShardRunner<>(
-                    new TopicPartition(topic, partition), leaderEpoch, newShard.apply(partition), first, services);
+                    new TopicPartition(topic, partition),
+                    leaderEpoch,
+                    () -> newShard.apply(partition),
+                    first,
+                    services);
             started[0] = runner;
             return runner;
         });

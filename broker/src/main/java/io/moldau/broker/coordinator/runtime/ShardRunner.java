@@ -1,6 +1,7 @@
 package io.moldau.broker.coordinator.runtime;
 
 import io.moldau.broker.transaction.TransactionEnd;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Deadline;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,8 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
     private static final long REFUSAL_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FIRST_RETRY_MS = 500;
+    private static final long LAST_RETRY_MS = 30_000;
 
     /// Where the term is. Each step is taken once, and closing is possible from everywhere.
     enum Status {
@@ -42,11 +46,13 @@ final class ShardRunner<S extends CoordinatorShard> {
 
     private final TopicPartition partition;
     private final int leaderEpoch;
-    private final S shard;
+    private final Supplier<S> newShard;
     private final CoordinatorRuntime.Services services;
     private final ShardMailbox mailbox;
     private final ShardTimers timers;
 
+    private S shard;
+    private long retryMs = FIRST_RETRY_MS;
     private volatile Status status = Status.LOADING;
 
     private final List<Function<S, CoordinatorResult>> afterLoading = new ArrayList<>();
@@ -60,13 +66,14 @@ final class ShardRunner<S extends CoordinatorShard> {
     ShardRunner(
             TopicPartition partition,
             int leaderEpoch,
-            S shard,
+            Supplier<S> newShard,
             Function<S, CoordinatorResult> first,
             CoordinatorRuntime.Services services) {
         this.afterLoading.add(first);
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
-        this.shard = shard;
+        this.newShard = newShard;
+        this.shard = newShard.get();
         this.services = services;
         this.nextRefusalLogNanos = services.time().nanoseconds();
         this.mailbox = new ShardMailbox(this::endRound, services.faults());
@@ -527,6 +534,11 @@ final class ShardRunner<S extends CoordinatorShard> {
             services.log()
                     .whenCommitted(partition, leaderEpoch, end, () -> mailbox.submit(() -> activate(startedNanos)));
         } catch (RuntimeException failure) {
+            if (failure instanceof ApiException e
+                    && (e.error() == Errors.KAFKA_STORAGE_ERROR || e.error() == Errors.CORRUPT_MESSAGE)) {
+                loadAgainLater(e);
+                return;
+            }
             mailbox.submit(() -> {
                 if (status == Status.LOADING) {
                     status = Status.FAILED;
@@ -539,6 +551,22 @@ final class ShardRunner<S extends CoordinatorShard> {
                 }
             });
         }
+    }
+
+    /// The log may be repaired from another replica. That can replace what was replayed, so the load starts over.
+    private void loadAgainLater(ApiException failure) {
+        LOG.error(
+                "Loading a coordinator failed and will be retried: partition={} leaderEpoch={} inMs={} reason=\"{}\"",
+                partition,
+                leaderEpoch,
+                retryMs,
+                failure.getMessage());
+        services.metrics().shardFailedToLoad(partition);
+        shard = newShard.get();
+        replayed = 0;
+        var deadline = Deadline.afterMillis(services.time().nanoseconds(), retryMs);
+        retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
+        services.timer().schedule(deadline, () -> services.executor().execute(this::loadUnlessClosed));
     }
 
     private void loadUnlessClosed() {

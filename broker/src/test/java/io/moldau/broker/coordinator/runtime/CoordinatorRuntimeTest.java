@@ -135,6 +135,28 @@ class CoordinatorRuntimeTest {
     }
 
     @Test
+    void aLoadThatMeetsCorruptRecordsStartsOverOnceTheyAreRepaired() {
+        for (int i = 0; i < 50; i++) {
+            add("a");
+        }
+        answers.clear();
+        log.corruptFrom = 1;
+        log.electedAt(2);
+        runtime.elected(0, 2, shard -> CoordinatorResult.NOTHING);
+        runBackground();
+        CounterShard partial = shards.get(1);
+        advance(1_000);
+        add("a");
+
+        log.corruptFrom = Long.MAX_VALUE;
+        advance(1_000);
+        add("a");
+
+        assertThat(answers).containsExactly("COORDINATOR_LOAD_IN_PROGRESS", "a51");
+        assertThat(shard()).isNotSameAs(partial);
+    }
+
+    @Test
     void whatConcernsAllShardsReachesThoseThatLoadToo() {
         runtime.submitToAll(shard -> shard.add("a", answers::add));
         log.electedAt(2);

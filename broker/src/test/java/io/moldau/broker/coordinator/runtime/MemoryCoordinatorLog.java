@@ -35,10 +35,16 @@ public final class MemoryCoordinatorLog implements CoordinatorLog {
         return epoch == leaderEpoch ? new Range(0, logEndOffset) : null;
     }
 
+    /// Reads fail from this offset on.
+    volatile long corruptFrom = Long.MAX_VALUE;
+
     @Override
     public synchronized ByteBuffer read(TopicPartition partition, int epoch, long offset, int maxBytes) {
         if (epoch != leaderEpoch) {
             throw new ApiException(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+        if (offset >= corruptFrom) {
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "corrupt");
         }
         var out = new ByteArrayOutputStream();
         for (var bytes : batches) {
