@@ -168,6 +168,8 @@ class DamageIT {
 
     // ---- damage
 
+    private final Map<Path, byte[]> intactIdentities = new HashMap<>();
+
     private record Harm(Path file, byte[] before, String what) {}
 
     private void damage(int round, int id) throws Exception {
@@ -224,8 +226,13 @@ class DamageIT {
                     || said.contains("Restore")) {
                 assertThat(said).as("%s", harms).contains(data(id).toString());
                 count("refused by name", harms);
-                for (Harm harm : harms) {
+                for (Harm harm : harms.reversed()) {
                     Files.write(harm.file(), harm.before());
+                }
+                // Only a start reads it, so it may have been corrupted in an earlier round.
+                Path identity = data(id).resolve("meta.properties");
+                if (intactIdentities.containsKey(identity)) {
+                    Files.write(identity, intactIdentities.get(identity));
                 }
             } else {
                 // A machine with much else to do.
@@ -259,6 +266,9 @@ class DamageIT {
         var ofKind = files.stream().filter(file -> kind(file).equals(kind)).toList();
         Path file = ofKind.get(random.nextInt(ofKind.size()));
         byte[] before = Files.readAllBytes(file);
+        if (file.equals(data(id).resolve("meta.properties"))) {
+            intactIdentities.putIfAbsent(file, before);
+        }
         if (random.nextInt(4) == 0) {
             Files.delete(file);
             return new Harm(file, before, "without " + data(id).relativize(file));
