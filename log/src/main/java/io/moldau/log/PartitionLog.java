@@ -7,7 +7,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.append.AppendRules;
-import io.moldau.log.clean.CopiedCompaction;
+import io.moldau.log.clean.CompactionTraces;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.IdleBytes;
@@ -18,6 +18,7 @@ import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.Replacement;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.wire.record.RecordBatch;
@@ -327,8 +328,7 @@ public final class PartitionLog implements ScrubbedLog {
             return true;
         }
         try (var segments = config().compact() && offset < highWatermark() ? pinSegments() : null) {
-            return segments != null
-                    && CopiedCompaction.isIn(segments, environment.scratch().get());
+            return segments != null && CompactionTraces.existFrom(segments, segments.localLogStartOffset());
         } catch (IOException e) {
             throw failed(e);
         }
@@ -607,6 +607,13 @@ public final class PartitionLog implements ScrubbedLog {
     @Override
     public boolean replace(SegmentSet seen, List<LogSegment> old, LogSegment cleaned) {
         return replacement().replace(seen.truncations(), old, cleaned);
+    }
+
+    /// As [#replace(SegmentSet, List, LogSegment)] for adjacent replacements: a crash leaves all of them or none.
+    ///
+    /// @param newEpochs where the batches of the new segments show leader epochs to begin
+    public boolean replaceAll(SegmentSet seen, List<Replacement> all, LeaderEpochHistory newEpochs) {
+        return replacement().replace(seen.truncations(), all, newEpochs);
     }
 
     @Override

@@ -6,10 +6,12 @@ import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.clean.CompactionTraces;
 import io.moldau.log.scrub.LogRefetch;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.StorageException;
 import io.moldau.wire.protocol.MalformedMessageException;
@@ -133,30 +135,60 @@ public final class LogScrubber {
         }
     }
 
-    private static Mending.Outcome refetch(PartitionLog log, SoundRecords source, CleaningPace pace)
-            throws IOException {
+    private Mending.Outcome refetch(PartitionLog log, SoundRecords source, CleaningPace pace) throws IOException {
         LOG.info(
                 "Fetching a corrupt log again, as the replicas are compacted differently partition={}",
                 log.topicPartition());
-        // A replica that has copied a compacted log has compacted records in its active segment too.
-        log.roll();
+        // A replica that has copied a compacted log can have such records in its active segment too.
+        try (var view = log.pinSegments()) {
+            if (view != null
+                    && CompactionTraces.existFrom(
+                            view, view.segments().getLast().baseOffset())) {
+                log.roll();
+            }
+        }
         for (SoundRecords replica : source.replicas(log)) {
-            try (var view = log.pinSegments()) {
-                if (view == null) {
-                    return Mending.Outcome.LATER;
+            var config = log.config();
+            var limited = new SpaceLimit(dirs.usableBytes(log.logDir()) / 2, pace);
+            SegmentSet view = log.pinSegments();
+            if (view == null) {
+                return Mending.Outcome.LATER;
+            }
+            try (view;
+                    var refetch = new LogRefetch(
+                            log, view, config.segmentBytes(), config.indexIntervalBytes(), replica, limited)) {
+                if (refetch.fetch()) {
+                    // A tombstone here may replace values that were fetched: the next compaction must read all keys.
+                    log.cleaned(view, view.localLogStartOffset());
+                    return log.replaceAll(view, refetch.replacements(), refetch.epochs())
+                            ? Mending.Outcome.MENDED
+                            : Mending.Outcome.LATER;
                 }
-                // The source may have values that a tombstone here replaces: the next compaction must read all keys.
-                log.cleaned(view, view.localLogStartOffset());
-                var config = log.config();
-                var outcome = new LogRefetch(
-                                log, view, config.segmentBytes(), config.indexIntervalBytes(), replica, pace)
-                        .run();
-                if (outcome != Mending.Outcome.NOT_TO_BE_HAD) {
-                    return outcome;
-                }
+            }
+            if (limited.left < 0) {
+                throw new IOException(
+                        "The repair needs a copy of the log, which takes more than half of the free space in '"
+                                + log.logDir() + "'. Free space there, or move the replica to another broker");
             }
         }
         return Mending.Outcome.COMPACTED_DIFFERENTLY;
+    }
+
+    /// Ends a copy before it can fill the disk.
+    private static final class SpaceLimit implements CleaningPace {
+        private final CleaningPace pace;
+        private long left;
+
+        SpaceLimit(long bytes, CleaningPace pace) {
+            this.left = bytes;
+            this.pace = pace;
+        }
+
+        @Override
+        public boolean spent(long bytes) {
+            left -= bytes;
+            return left >= 0 && pace.spent(bytes);
+        }
     }
 
     private void later(PartitionLog log, String reason) {

@@ -1,33 +1,31 @@
 package io.moldau.log.scrub;
 
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.producer.EndTransactionMarker;
 import io.moldau.log.recovery.ControlBatches;
 import io.moldau.log.recovery.SegmentGaps;
-import io.moldau.log.scrub.Mending.Outcome;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.Replacement;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// Replaces all closed segments of a log with the records of one other replica, for a corrupt range that the two have
-/// [compacted differently][Outcome#COMPACTED_DIFFERENTLY]. Nothing is replaced until all of them are fetched and
-/// fsynced, so the replica keeps its role and its data meanwhile. Like compaction, it merges small segments.
+/// Fetches replacements for all closed segments of a log from one other replica, for a corrupt range that the two have
+/// [compacted differently][Mending.Outcome#COMPACTED_DIFFERENTLY]. The replica keeps its role and its data meanwhile.
+/// Like compaction, it merges small segments.
 ///
 /// Used once, by one thread, which must be the only one that replaces segments of the log.
-public final class LogRefetch {
-
-    private record Group(List<LogSegment> old, LogSegment fetched) {}
+public final class LogRefetch implements Closeable {
 
     private final SegmentedLog log;
     private final SegmentSet view;
@@ -35,8 +33,8 @@ public final class LogRefetch {
     private final int indexIntervalBytes;
     private final FetchedBatches batches;
 
-    /// Written, and not part of the log yet.
-    private final Deque<Group> groups = new ArrayDeque<>();
+    private final List<Replacement> replacements = new ArrayList<>();
+    private LeaderEpochHistory epochs = LeaderEpochHistory.EMPTY;
 
     /// The first offset of each producer's open transaction, the oldest first.
     private final SequencedMap<Long, Long> transactions = new LinkedHashMap<>();
@@ -56,27 +54,19 @@ public final class LogRefetch {
         this.batches = new FetchedBatches(log, source, view.localLogStartOffset(), indexIntervalBytes, pace);
     }
 
-    /// @throws IOException if the disk fails or is full
-    public Outcome run() throws IOException {
-        try {
-            if (!fetchAll()) {
-                return Outcome.NOT_TO_BE_HAD;
-            }
-            // Oldest first: recovery discards a replacement that follows an unfinished one.
-            while (!groups.isEmpty()
-                    && log.replace(
-                            view, groups.getFirst().old(), groups.getFirst().fetched())) {
-                groups.removeFirst();
-            }
-            return groups.isEmpty() ? Outcome.MENDED : Outcome.LATER;
-        } finally {
-            for (Group unused : groups) {
-                unused.fetched().discardCleaned();
-            }
-        }
+    /// The oldest first.
+    public List<Replacement> replacements() {
+        return List.copyOf(replacements);
     }
 
-    private boolean fetchAll() throws IOException {
+    /// Where the fetched batches show leader epochs to begin.
+    public LeaderEpochHistory epochs() {
+        return epochs;
+    }
+
+    /// @return whether all replacements are complete and fsynced
+    /// @throws IOException if the disk fails or is full
+    public boolean fetch() throws IOException {
         List<LogSegment> segments = view.segments();
         int closed = segments.size() - 1;
         int at = 0;
@@ -87,10 +77,10 @@ public final class LogRefetch {
             long next = segments.get(at).baseOffset();
             LogSegment target = log.createCleaned(next);
             var old = new ArrayList<LogSegment>();
-            groups.add(new Group(old, target));
+            replacements.add(new Replacement(old, target));
             do {
                 old.add(segments.get(at));
-                next = batches.append(next, view.endOf(at), target, batch -> indexAborts(batch, target));
+                next = batches.append(next, view.endOf(at), target, batch -> fetched(batch, target));
                 if (next == FetchedBatches.NOT_FETCHED) {
                     return false;
                 }
@@ -100,7 +90,14 @@ public final class LogRefetch {
                     && target.canHold(view.endOf(at) - 1));
             finish(target, next, view.endOf(at - 1));
         }
-        return true;
+        return !replacements.isEmpty();
+    }
+
+    private void fetched(RecordBatch batch, LogSegment target) throws IOException {
+        if (batch.partitionLeaderEpoch() > epochs.latestEpoch()) {
+            epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
+        }
+        indexAborts(batch, target);
     }
 
     /// This replica's index does not apply: compaction drops an entry together with the transaction's records.
@@ -130,12 +127,31 @@ public final class LogRefetch {
                 && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
             ByteBuffer header = new BatchBuilder()
                     .baseOffset(endOffset - 1)
-                    .partitionLeaderEpoch(view.leaderEpochs().epochForOffset(endOffset - 1))
+                    .partitionLeaderEpoch(
+                            Math.max(epochs.latestEpoch(), view.leaderEpochs().epochForOffset(endOffset - 1)))
                     .build();
             target.index(RecordBatch.at(header), target.sizeInBytes(), indexIntervalBytes);
             FetchedBatches.write(target, header);
         }
         target.becomeInactive();
         target.force();
+    }
+
+    /// Deletes what has not become part of the log. The first goes last: recovery would take the others without it.
+    @Override
+    public void close() throws IOException {
+        boolean committed =
+                !replacements.isEmpty() && !replacements.getFirst().cleaned().isUnfinished();
+        for (int i = replacements.size() - 1; i >= 0; i--) {
+            LogSegment segment = replacements.get(i).cleaned();
+            if (committed) {
+                segment.discardCleaned();
+                continue;
+            }
+            if (i == 0 && view.storage().exists(view.directory())) {
+                view.storage().syncDirectory(view.directory());
+            }
+            segment.deleteFiles();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogScrubber;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /// Two replicas with tombstones and transactions compact at different times. One repairs a corrupt batch from the
 /// other, and must then give a `read_committed` consumer the same keys and values as before.
@@ -53,15 +55,7 @@ class CompactedRepairTest {
         var random = new Random(seed);
         write(random);
         Map<String, String> expected = table(corrupt.log());
-        try (var view = Objects.requireNonNull(corrupt.log().pinSegments())) {
-            var written =
-                    view.segments().stream().filter(it -> it.sizeInBytes() > 0).toList();
-            var segment = written.get(random.nextInt(written.size()));
-            storage.flipBit(segment.path(), random.nextInt(segment.sizeInBytes() * 8));
-        }
-        time.advanceMillis(604_800_000);
-        var scrubber = corrupt.dirs().scrubber();
-        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 0)).isTrue();
+        var scrubber = corruptAndScrub(random);
 
         while (scrubber.mendNext(replica(), CleaningPace.UNBOUNDED)) {}
 
@@ -79,6 +73,71 @@ class CompactedRepairTest {
             expected.put("last", "1");
             assertThat(table(corrupt.log())).isEqualTo(expected);
         }
+    }
+
+    @Seeds(count = 200)
+    void aCrashLeavesAllReplacementsOrNone(long seed) throws IOException {
+        var random = new Random(seed);
+        write(random);
+        Map<String, String> expected = table(corrupt.log());
+        var scrubber = corruptAndScrub(random);
+        storage.crashAt(1 + random.nextInt(250));
+
+        scrubber.mendNext(replica(), CleaningPace.UNBOUNDED);
+
+        if (random.nextBoolean()) {
+            storage.killProcess();
+        } else {
+            storage.cutPower(SimulatedStorage.Unforced.RANDOM);
+        }
+        corrupt.reopen().setHighWatermark(source.log().logEndOffset());
+        time.advanceMillis(604_800_000);
+        corrupt.dirs().scrubber().scrubNext(CleaningPace.UNBOUNDED, 0);
+        while (corrupt.dirs().scrubber().mendNext(replica(), CleaningPace.UNBOUNDED)) {}
+        assertThat(table(corrupt.log())).isEqualTo(expected);
+    }
+
+    @Test
+    void aFetchedBatchShowsThatItsLeaderEpochBeganEarlier() throws IOException {
+        for (int offset = 0; offset < 3; offset++) {
+            ByteBuffer batch = new BatchBuilder()
+                    .baseOffset(offset)
+                    .partitionLeaderEpoch(Math.min(offset, 1))
+                    .append(time.milliseconds(), bytes("key"), bytes("value"))
+                    .build();
+            source.log().appendAsFollower(batch.duplicate());
+            if (offset != 1) {
+                corrupt.log().appendAsFollower(batch);
+            }
+        }
+        corrupt.log().setHighWatermark(3);
+        var scrubber = corruptAndScrub(new Random(1));
+
+        scrubber.mendNext(replica(), CleaningPace.UNBOUNDED);
+
+        corrupt.dirs().close();
+        assertThat(corrupt.reopen().leaderEpochs()).isEqualTo(source.log().leaderEpochs());
+    }
+
+    /// Flips the last bit of one batch.
+    private LogScrubber corruptAndScrub(Random random) throws IOException {
+        corrupt.log().roll();
+        // Recovery truncates at a corrupt batch above the stored recovery point.
+        corrupt.log().flush();
+        corrupt.dirs().checkpoint();
+        try (var view = Objects.requireNonNull(corrupt.log().pinSegments())) {
+            var written =
+                    view.segments().stream().filter(it -> it.sizeInBytes() > 0).toList();
+            var segment = written.get(random.nextInt(written.size()));
+            var batches = RecordBatches.toList(ByteBuffer.wrap(storage.readAll(segment.path())));
+            var batch = batches.get(random.nextInt(batches.size()));
+            storage.flipBit(segment.path(), (batch.position() + batch.sizeInBytes()) * 8L - 1);
+        }
+        time.advanceMillis(604_800_000);
+        var scrubber = corrupt.dirs().scrubber();
+        assertThat(scrubber.scrubNext(CleaningPace.UNBOUNDED, 0)).isTrue();
+        assertThat(corrupt.log().damages()).isNotEmpty();
+        return scrubber;
     }
 
     private void write(Random random) {

@@ -5,14 +5,14 @@ import io.moldau.log.segment.SegmentSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Finds out whether a follower has copied records that its leader had compacted. Nothing stores that.
-public final class CopiedCompaction {
+/// Finds compacted records by their batch headers. A follower does not know how far its leader had compacted.
+public final class CompactionTraces {
 
-    private CopiedCompaction() {}
+    private CompactionTraces() {}
 
-    /// Whether records are missing where this replica has not compacted. Reads the batch headers there.
-    public static boolean isIn(SegmentSet log, ByteBuffer scratch) throws IOException {
-        long from = Math.max(log.cleanedUpTo(), log.localLogStartOffset());
+    /// Whether records are missing from that offset on. Reads the disk.
+    public static boolean existFrom(SegmentSet log, long from) throws IOException {
+        ByteBuffer scratch = ByteBuffer.allocate(4096);
         long next = from;
         for (int i = 0; i < log.segments().size(); i++) {
             if (log.endOf(i) <= from) {
