@@ -149,7 +149,7 @@ final class LogDirJournal {
                 replay,
                 generation,
                 notesMayBeMissing,
-                !damaged && !lacking && !newer.isEmpty() && !replay.sameBoot);
+                hasCheckpoint && !damaged && !newer.isEmpty() && !replay.sameBoot);
     }
 
     /// Reads only the headers of the checkpoint and the journals.

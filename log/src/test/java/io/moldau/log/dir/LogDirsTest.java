@@ -99,6 +99,32 @@ class LogDirsTest {
     }
 
     @Test
+    void aPowerLossInTheFirstStartOnKafkasFilesKeepsTheLogStart() throws Exception {
+        var dirs = open(FIRST);
+        var log = dirs.getOrCreate(partition(0), LogConfig.DEFAULTS);
+        append(log);
+        append(log);
+        log.setHighWatermark(2);
+        log.advanceLogStartOffset(1);
+        dirs.close(5);
+        for (String name : simulated.list(FIRST)) {
+            if (name.startsWith("moldau-") || name.equals(".kafka_cleanshutdown")) {
+                simulated.delete(FIRST.resolve(name));
+            }
+        }
+        // The first journal is fsynced before the checkpoint that names the adopted logs.
+        LogDirJournal.empty(simulated, FIRST).start();
+        simulated.delete(FIRST.resolve("moldau-log-checkpoint"));
+        simulated.syncDirectory(FIRST);
+        simulated.cutPower(SimulatedStorage.Unforced.LOST);
+
+        log = open(FIRST).getOrCreate(partition(0), LogConfig.DEFAULTS);
+
+        log.open();
+        assertThat(log.logStartOffset()).isOne();
+    }
+
+    @Test
     void aStartOpensNoFileOfACleanPartition() throws Exception {
         var dirs = open(FIRST);
         for (int i = 0; i < 100; i++) {
