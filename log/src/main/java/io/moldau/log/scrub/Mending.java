@@ -23,8 +23,8 @@ public final class Mending {
         NOT_TO_BE_HAD,
         /// The log was cut or deleted meanwhile, or the pace ended it: look at it again.
         LATER,
-        /// The other replica has other batches at these offsets, because one of the two was compacted further. They
-        /// must not be mixed: a tombstone or a marker could be missing, or a record that one has deleted could return.
+        /// The other replica has other batches at these offsets, because one of the two was compacted further.
+        /// Mixing them could lose a tombstone or a marker, or restore a record that one has deleted.
         COMPACTED_DIFFERENTLY
     }
 
@@ -92,7 +92,8 @@ public final class Mending {
         }
     }
 
-    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset, boolean compacted) throws IOException {
+    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset, boolean compacted)
+            throws IOException {
         var batches = new FetchedBatches(log, source, view.localLogStartOffset(), indexIntervalBytes, pace);
         var check = new SegmentCheck(
                 segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()), checking);
