@@ -1,12 +1,16 @@
 package io.moldau.sim;
 
+import io.moldau.broker.replica.HostedPartition;
+import io.moldau.broker.replica.Partition;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.metadata.balance.BalancePlanner;
 import io.moldau.metadata.balance.BalanceSettings;
 import io.moldau.metadata.balance.Move;
 import io.moldau.metadata.balance.PlanInput;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.message.ChangeBrokerRequest;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.PlacedRecord.Cause;
@@ -82,6 +86,29 @@ final class Rebalancing {
                             completed ? kind : "move cancelled",
                             id.topicPartition().toString());
         }
+    }
+
+    /// How long the throttle needs for what the moves in progress have still to copy, if one broker sends it all.
+    static long secondsLeftToCopy(SimulatedCluster cluster) {
+        long bytes = 0;
+        for (TopicImage topic : cluster.checks().metadata().image().topics().topics()) {
+            for (var entry : topic.partitions().entrySet()) {
+                var partition = new TopicPartition(topic.name(), entry.getKey());
+                PartitionRegistration move = entry.getValue();
+                for (int target : move.hasLeader() ? move.addingReplicas() : List.<Integer>of()) {
+                    bytes += Math.max(0, size(cluster, move.leader(), partition) - size(cluster, target, partition));
+                }
+            }
+        }
+        return Math.ceilDiv(bytes, SETTINGS.maxBytesPerSecond());
+    }
+
+    private static long size(SimulatedCluster cluster, int node, TopicPartition partition) {
+        SimulatedNode.Process process = cluster.node(node).process();
+        SimulatedNode.Broker broker = process == null ? null : process.broker();
+        return broker != null && broker.partitions().get(partition) instanceof HostedPartition.Online(Partition it)
+                ? it.log().view().sizeInBytes()
+                : 0;
     }
 
     /// Null if every replica of a draining broker has left, or has a reason to stay.

@@ -330,7 +330,8 @@ final class SimulatedCluster {
         for (int i = 0; i < transactors.size(); i++) {
             transactors.get(i).calmDown(i % 2 > 0);
         }
-        if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))) {
+        if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
+                && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))) {
             Complaint complaint = Objects.requireNonNullElse(
                     complaint(), new Complaint(SimulatedCluster.class, "the clients make no progress"));
             throw failed(new SimulationFailure(
