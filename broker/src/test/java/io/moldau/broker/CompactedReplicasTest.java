@@ -8,7 +8,6 @@ import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
-import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -119,20 +118,21 @@ class CompactedReplicasTest {
     }
 
     @Test
-    void twoCorruptReplicasAreNotMixed() throws Exception {
+    void twoCorruptReplicasAreNotMixedAndTakeTurnsToLead() throws Exception {
         compact(LEADER);
-        PartitionLog leader = log(LEADER);
-        PartitionLog follower = log(FOLLOWER);
+        int epoch = registration().leaderEpoch();
 
         corruptLast(FOLLOWER, "deleted-key");
         corruptLast(LEADER, "first-value");
         scrub(FOLLOWER);
         scrub(LEADER);
 
-        await(() -> Stream.of(leader, follower)
-                .allMatch(log -> log.damages().stream().anyMatch(Damage::hopeless)));
-        assertThat(records(LEADER)).doesNotContain("deleted-value");
-        assertThat(registration().isr()).hasSize(2);
+        await(() -> registration().leaderEpoch() >= epoch + 2
+                && registration().isr().size() == 2);
+        assertThat(records(LEADER)).contains("kept-value").doesNotContain("deleted-value");
+        assertThat(List.of(LEADER, FOLLOWER))
+                .allSatisfy(broker ->
+                        assertThat(log(broker).damages()).singleElement().matches(it -> !it.hopeless()));
     }
 
     private void produce(String key, @Nullable String value) throws Exception {

@@ -372,6 +372,16 @@ public final class PartitionLog implements ScrubbedLog {
         reader.hopeless(damage, isHopeless);
     }
 
+    /// Whether another replica serves a corrupt range that could not be repaired from it.
+    public boolean isReadableOnlyElsewhere() {
+        return guard.isReadableOnlyElsewhere();
+    }
+
+    /// @param range null if there is none
+    public void readableOnlyElsewhere(@Nullable Damage range) {
+        guard.readableOnlyElsewhere(range);
+    }
+
     /// What is known to be damaged in the log's files, and not mended yet.
     public List<Damage> damages() {
         return reader.damages();

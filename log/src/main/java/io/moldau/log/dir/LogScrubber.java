@@ -105,7 +105,15 @@ public final class LogScrubber {
             }
             boolean compacted = log.config().compact() || log.cleanedUpTo() >= 0;
             var outcome = new Mending(log, log.config().indexIntervalBytes(), source, pace).repair(damage, compacted);
-            switch (outcome == Mending.Outcome.COMPACTED_DIFFERENTLY ? refetch(log, source, pace) : outcome) {
+            if (outcome == Mending.Outcome.COMPACTED_DIFFERENTLY) {
+                log.hopeless(damage, false);
+                try {
+                    outcome = refetch(log, source, pace);
+                } finally {
+                    log.readableOnlyElsewhere(outcome == Mending.Outcome.MENDED ? null : damage);
+                }
+            }
+            switch (outcome) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     LOG.info(
@@ -116,11 +124,10 @@ public final class LogScrubber {
                             damage.what());
                     metrics.mended(log.topicPartition());
                 }
-                case COMPACTED_DIFFERENTLY -> {
-                    log.hopeless(damage, true);
+                case COMPACTED_DIFFERENTLY ->
                     later(log, "the replicas are compacted differently, and none could supply the whole log");
-                }
                 case NOT_TO_BE_HAD -> {
+                    log.readableOnlyElsewhere(null);
                     log.hopeless(damage, true);
                     later(log, "no other in-sync replica could supply them");
                 }
@@ -139,11 +146,9 @@ public final class LogScrubber {
         LOG.info(
                 "Fetching a corrupt log again, as the replicas are compacted differently partition={}",
                 log.topicPartition());
-        // A replica that has copied a compacted log can have such records in its active segment too.
+        // No replica serves an uncommitted tail, so the active segment stays out of it if it can.
         try (var view = log.pinSegments()) {
-            if (view != null
-                    && CompactionTraces.existFrom(
-                            view, view.segments().getLast().baseOffset())) {
+            if (view != null && CompactionTraces.mayExistInActiveSegment(view)) {
                 log.roll();
             }
         }

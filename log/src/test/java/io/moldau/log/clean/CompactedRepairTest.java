@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -117,6 +118,27 @@ class CompactedRepairTest {
 
         corrupt.dirs().close();
         assertThat(corrupt.reopen().leaderEpochs()).isEqualTo(source.log().leaderEpochs());
+    }
+
+    @Test
+    void aFetchedRecordIsAbortedByAMarkerInTheActiveSegment() throws IOException {
+        PartitionLog leader = source.log();
+        var aborted = new BatchBuilder().producer(1, (short) 0, 0).transactional(true);
+        var marker = ControlRecord.endTransactionBatch(
+                1, (short) 0, time.milliseconds(), new ControlRecord.EndTransaction(false, 0));
+        for (BatchBuilder batch : List.of(aborted, new BatchBuilder())) {
+            batch.append(time.milliseconds(), bytes(batch == aborted ? "aborted" : "kept"), bytes("value"));
+            leader.appendAsLeader(batch.build(), 0, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        leader.appendAsLeader(marker, 0, AppendOrigin.TRANSACTION_MARKER, time.milliseconds());
+        corrupt.log().appendAsFollower(LogFixture.bytes(leader, 1, 2));
+        var scrubber = corruptAndScrub(new Random(1));
+        corrupt.log().appendAsFollower(LogFixture.bytes(leader, 2, 3));
+        corrupt.log().setHighWatermark(3);
+
+        scrubber.mendNext(replica(), CleaningPace.UNBOUNDED);
+
+        assertThat(table(corrupt.log())).containsOnlyKeys("kept");
     }
 
     /// Flips the last bit of one batch.
