@@ -114,14 +114,9 @@ final class PartitionReads {
             LeaderState state = ((Role.Leader) now).state();
             long confirmed = confirmedEnd(state, fetch, now.leaderEpoch());
             if (confirmed < fetch.offset()) {
-                // It fetches the whole log again: without a tombstone or a marker that was in the gap, its earlier
-                // records would mean something else.
+                // The earlier records stay, as the follower may have their only intact copy.
                 return new PartitionRead.Diverging(
-                        fetch.lastFetchedEpoch(),
-                        log.view().localLogStartOffset(),
-                        confirmed,
-                        partition.highWatermark(),
-                        partition.logStartOffset());
+                        fetch.lastFetchedEpoch(), confirmed, partition.highWatermark(), partition.logStartOffset());
             }
             partition.isr.noteFollower(state, fetch);
             return readThrottled(state, fetch, maxBytes, atLeastOne);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.fetch.ReplicaCluster.Broker;
 import io.moldau.common.hazard.Hazard;
-import io.moldau.log.LogConfig;
-import io.moldau.log.PartitionLog;
+import io.moldau.log.LogFixture;
 import io.moldau.wire.record.BatchBuilder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -42,13 +42,25 @@ class CompactedEpochsTest {
     }
 
     @Test
-    void itKeepsNoRecordWhoseTombstoneItWouldHaveToTruncate() {
+    void itKeepsTheRecordsBeforeTheGap() {
         theFirstLeaderWritesOneRecordToBoth();
-        List.of("deleted", "its tombstone").forEach(broker(1)::produce);
-        broker(1).partition().log().setHighWatermark(2);
+        int epoch = broker(1).partition().leaderEpoch();
+        broker(1).produce("in the gap");
         theSecondLeadsWithAGapOfFiveOffsets();
+        broker(3).restart();
+        cluster.pass(2000);
+        broker(2).crash(false);
+        // The next leader cannot supply the first record any more.
+        var log = broker(3).partition().log();
+        ByteBuffer rest = LogFixture.bytes(log, 1, log.logEndOffset());
+        log.truncateTo(0);
+        log.appendAsFollower(
+                new BatchBuilder().baseOffset(0).partitionLeaderEpoch(epoch).build());
+        log.appendAsFollower(rest);
+        lead(3);
 
-        aNewReplicaLeadsAndTheFirstReturns();
+        broker(1).restart();
+        cluster.pass(2000);
 
         assertThat(broker(1).values()).containsExactly("committed", "kept", "last");
     }
@@ -119,41 +131,6 @@ class CompactedEpochsTest {
 
         assertThat(broker(1).values()).containsExactly("kept", "last");
         assertThat(broker(1).hazards.count(Hazard.COMMITTED_RECORDS_AT_RISK)).isOne();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void afterAnUncleanElectionItFetchesTheValuesThatItsTruncatedRecordsHadReplaced(boolean compactedHere) {
-        theFirstLeaderWritesOneRecordToBoth();
-        // What compaction leaves of the first record.
-        PartitionLog log = broker(1).partition().log();
-        log.truncateTo(0);
-        log.appendAsFollower(new BatchBuilder()
-                .baseOffset(0)
-                .partitionLeaderEpoch(broker(1).partition().leaderEpoch())
-                .build());
-        broker(1).produce("replaces it");
-        log.setHighWatermark(2);
-        if (compactedHere) {
-            try (var segments = Objects.requireNonNull(log.pinSegments())) {
-                log.cleaned(segments, 2);
-            }
-        }
-        broker(1).flush();
-        broker(1).checkpoint();
-        broker(1).crash(false);
-        broker(2).restart();
-        lead(2);
-        broker(2).produce("last");
-        cluster.settle();
-
-        cluster.logConfig =
-                LogConfig.DEFAULTS.toBuilder().compact(!compactedHere).build();
-        broker(1).restart();
-        cluster.pass(2000);
-
-        assertThat(broker(1).values()).containsExactly("committed", "last");
-        assertThat(broker(1).hazards.all()).singleElement().asString().contains("t-0.truncated-1-");
     }
 
     private void theFirstLeaderWritesOneRecordToBoth() {

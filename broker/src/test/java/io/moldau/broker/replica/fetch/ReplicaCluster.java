@@ -125,7 +125,6 @@ final class ReplicaCluster implements AutoCloseable {
 
     /// Takes effect with the next election.
     TierSettings tier = TierSettings.OFF;
-    LogConfig logConfig = LogConfig.DEFAULTS;
 
     /// Most bytes a follower fetches at a time.
     int fetchMaxBytes = 1 << 20;
@@ -377,7 +376,12 @@ final class ReplicaCluster implements AutoCloseable {
             publisher = new PartitionChangesPublisher(
                     partitions,
                     (of, topic) -> new TopicSettings(
-                            logConfig, minInsyncReplicas, durability, throttledLeaders, throttledFollowers, tier));
+                            LogConfig.DEFAULTS,
+                            minInsyncReplicas,
+                            durability,
+                            throttledLeaders,
+                            throttledFollowers,
+                            tier));
             fetchers = new ReplicaFetchers(
                     partitions,
                     this::epoch,
