@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.lifecycle.PositionFile;
 import io.moldau.common.TopicPartition;
-import io.moldau.log.PartitionLog;
-import io.moldau.log.clean.CleanerConfig;
-import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.RunMarks;
 import io.moldau.log.dir.TruncatedCopies;
 import io.moldau.log.storage.NioLogStorage;
@@ -124,48 +121,6 @@ class AcceptedMetadataTest {
     }
 
     @Test
-    void aFollowerDoesNotKeepAValueWhoseTombstoneTheLeaderHasCompactedAway() throws Exception {
-        var compacted = new TopicPartition("compacted", 0);
-        cluster.set(1, "log.cleaner.threads", "0").set(2, "log.cleaner.threads", "0");
-        start(CONTROLLER, 1, 2);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
-            var topic = new NewTopic(compacted.topic(), Map.of(0, List.of(1, 2)))
-                    .configs(Map.of(
-                            "cleanup.policy", "compact",
-                            "delete.retention.ms", "0",
-                            "min.cleanable.dirty.ratio", "0",
-                            "unclean.leader.election.enable", "true"));
-            admin.createTopics(List.of(topic)).all().get();
-        }
-        stop(CONTROLLER);
-        Files.move(data.resolve("backup"), data.resolve("older-backup"));
-        copy(directory(CONTROLLER), data.resolve("backup"));
-        start(CONTROLLER);
-        write(new ProducerRecord<>(compacted.topic(), "deleted", "deleted-value"));
-        write(new ProducerRecord<>(compacted.topic(), "kept", "kept-value"));
-        write(new ProducerRecord<>(compacted.topic(), "deleted", null));
-        stop(2, 1, CONTROLLER);
-        restoreController();
-        accept(1);
-        start(CONTROLLER, 1);
-        for (int round = 0; round < 2; round++) {
-            write(new ProducerRecord<>(compacted.topic(), "round-" + round, "filler"));
-            var logs = cluster.node(1).logDirs();
-            Objects.requireNonNull(logs.get(compacted)).roll();
-            assertThat(logs.cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED))
-                    .isTrue();
-        }
-
-        accept(2);
-        start(2);
-
-        await(() -> cluster.node(2).logDirs().get(compacted) instanceof PartitionLog log && log.logEndOffset() == 5);
-        assertThat(segment(directory(2).resolve(compacted.toString())))
-                .contains("kept-value")
-                .doesNotContain("deleted-value");
-    }
-
-    @Test
     void aBrokerThatRefusedItsControllerStillCountsAsCleanlyStopped() throws Exception {
         start(CONTROLLER, 1);
         write("after-the-backup");
@@ -193,17 +148,13 @@ class AcceptedMetadataTest {
         }
     }
 
-    private void write(String value) throws Exception {
-        write(new ProducerRecord<>("t", value));
-    }
-
     /// With a new idempotent producer.
-    private void write(ProducerRecord<String, String> record) throws Exception {
+    private void write(String value) throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
                 new StringSerializer(),
                 new StringSerializer())) {
-            producer.send(record).get();
+            producer.send(new ProducerRecord<>("t", value)).get();
         }
     }
 

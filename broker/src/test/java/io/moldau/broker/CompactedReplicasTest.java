@@ -8,9 +8,9 @@ import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
-import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Corrupt records in two replicas of which only one has compacted a key and its tombstone away.
+/// Corrupt records in two replicas of which only one has compacted a deleted value away.
 class CompactedReplicasTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -50,7 +50,7 @@ class CompactedReplicasTest {
     void write() throws Exception {
         cluster = TestCluster.combined(data, 3);
         for (int id : List.of(LEADER, FOLLOWER)) {
-            cluster.set(id, "log.cleaner.threads", "0").set(id, "moldau.scrub.max.bytes.per.second", "0");
+            cluster.set(id, "log.cleaner.threads", "0");
         }
         cluster.start();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
@@ -77,24 +77,19 @@ class CompactedReplicasTest {
     }
 
     @Test
-    void aReplicaThatLosesATombstoneDoesNotKeepTheValue() throws Exception {
-        compact(LEADER);
-
-        corruptLast(FOLLOWER, "deleted-key");
-
-        awaitRepair(FOLLOWER);
-        assertThat(records(FOLLOWER)).contains("kept-value").doesNotContain("deleted-value");
-    }
-
-    @Test
-    void aRepairDoesNotRestoreAValueWithoutItsTombstone() throws Exception {
-        compact(LEADER);
-
+    void aValueThatARepairRestoresIsCompactedAwayWithItsTombstone() throws Exception {
+        assertThat(compact()).isTrue();
+        assertThat(records(LEADER)).contains("deleted-key").doesNotContain("deleted-value");
         corruptLast(LEADER, "first-value");
 
-        awaitRepair(LEADER);
-        // The key is in the value's record and in the tombstone.
-        assertThat(records(LEADER)).containsSubsequence("first-value", "deleted-key", "kept-value", "deleted-key");
+        // The failed compaction has the log scrubbed.
+        compact();
+
+        await(() -> cleaner().uncleanable().isEmpty());
+        assertThat(records(LEADER)).contains("first-value", "deleted-value");
+        await(() -> !cleaner().isAtWork());
+        assertThat(compact()).isTrue();
+        assertThat(records(LEADER)).contains("kept-value").doesNotContain("deleted-key");
     }
 
     @Test
@@ -102,7 +97,8 @@ class CompactedReplicasTest {
         for (int i = 0; i < 8; i++) {
             produce("large-" + i, "x".repeat(400_000));
         }
-        compact(LEADER);
+        produce("after", "after-value");
+        log(FOLLOWER).roll();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             var everyClient = new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.CLIENT_ID, null));
             var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", 250_000.0);
@@ -110,47 +106,29 @@ class CompactedReplicasTest {
                     .all()
                     .get();
         }
+        for (int i = 0; i < 8; i++) {
+            corruptLast(FOLLOWER, "large-" + i);
+        }
 
-        corruptLast(FOLLOWER, "deleted-key");
+        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(FOLLOWER))).isPositive();
 
-        awaitRepair(FOLLOWER);
-        assertThat(records(FOLLOWER)).contains("large-7").doesNotContain("deleted-value");
-    }
-
-    @Test
-    void twoCorruptReplicasAreNotMixedAndTakeTurnsToLead() throws Exception {
-        compact(LEADER);
-        int epoch = registration().leaderEpoch();
-
-        corruptLast(FOLLOWER, "deleted-key");
-        corruptLast(LEADER, "first-value");
-        scrub(FOLLOWER);
-        scrub(LEADER);
-
-        await(() -> registration().leaderEpoch() >= epoch + 2
-                && registration().isr().size() == 2);
-        assertThat(records(LEADER)).contains("kept-value").doesNotContain("deleted-value");
-        assertThat(List.of(LEADER, FOLLOWER))
-                .allSatisfy(broker ->
-                        assertThat(log(broker).damages()).singleElement().matches(it -> !it.hopeless()));
+        await(() -> log(FOLLOWER).damages().isEmpty());
+        assertThat(records(FOLLOWER)).contains("large-0", "large-7");
     }
 
     private void produce(String key, @Nullable String value) throws Exception {
         producer.send(new ProducerRecord<>("t", key, value)).get();
     }
 
-    /// The first compaction sets the tombstone's horizon, and the second drops it.
-    private void compact(int broker) throws Exception {
-        for (int round = 0; round < 2; round++) {
-            await(() -> log(broker).highWatermark() == log(LEADER).logEndOffset());
-            log(LEADER).roll();
-            log(FOLLOWER).roll();
-            var cleaner = cluster.node(broker).logDirs().cleaner();
-            assertThat(cleaner.cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED))
-                    .isTrue();
-            produce("round-" + round, "filler");
-        }
-        assertThat(records(broker)).doesNotContain("deleted-key");
+    private boolean compact() throws Exception {
+        produce("filler", "filler");
+        await(() -> log(LEADER).highWatermark() == log(LEADER).logEndOffset());
+        log(LEADER).roll();
+        return cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
+    }
+
+    private LogCleaner cleaner() {
+        return cluster.node(LEADER).logDirs().cleaner();
     }
 
     private void corruptLast(int broker, String text) throws IOException {
@@ -159,16 +137,6 @@ class CompactedReplicasTest {
             file.seek(Files.readString(segment, ISO_8859_1).lastIndexOf(text));
             file.write('X');
         }
-    }
-
-    private void scrub(int broker) throws IOException {
-        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(broker))).isPositive();
-    }
-
-    private void awaitRepair(int broker) throws Exception {
-        scrub(broker);
-        await(() -> log(broker).damages().isEmpty());
-        assertThat(registration().isr()).hasSize(2);
     }
 
     private String records(int broker) throws IOException {
@@ -184,10 +152,5 @@ class CompactedReplicasTest {
 
     private PartitionLog log(int broker) {
         return Objects.requireNonNull(cluster.node(broker).logDirs().get(PARTITION));
-    }
-
-    private PartitionRegistration registration() {
-        return Objects.requireNonNull(
-                cluster.node(LEADER).metadata().image().topics().partition(PARTITION));
     }
 }

@@ -7,7 +7,6 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.append.AppendRules;
-import io.moldau.log.clean.CompactionTraces;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.producer.IdleBytes;
@@ -18,7 +17,6 @@ import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.scrub.ScrubbedLog;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.log.segment.Replacement;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.space.DirectorySpace;
 import io.moldau.wire.record.RecordBatch;
@@ -321,19 +319,6 @@ public final class PartitionLog implements ScrubbedLog {
         return reader.provenEndOfEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH, end) <= offset;
     }
 
-    /// Whether compaction, here or at a leader, may have removed records in favor of those from `offset` on. Reads the
-    /// disk.
-    public boolean mayBeCompactedBeyond(long offset) {
-        if (offset < cleanedUpTo()) {
-            return true;
-        }
-        try (var segments = config().compact() && offset < highWatermark() ? pinSegments() : null) {
-            return segments != null && CompactionTraces.existFrom(segments, segments.localLogStartOffset());
-        } catch (IOException e) {
-            throw failed(e);
-        }
-    }
-
     /// The aborted transactions with records from `fromOffset` to `upToOffset`, exclusive.
     public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
         return reader.abortedTransactions(fromOffset, upToOffset);
@@ -370,16 +355,6 @@ public final class PartitionLog implements ScrubbedLog {
     /// Whether nobody was found who has damaged records sound.
     public void hopeless(Damage damage, boolean isHopeless) {
         reader.hopeless(damage, isHopeless);
-    }
-
-    /// Whether another replica serves a corrupt range that could not be repaired from it.
-    public boolean isReadableOnlyElsewhere() {
-        return guard.isReadableOnlyElsewhere();
-    }
-
-    /// @param range null if there is none
-    public void readableOnlyElsewhere(@Nullable Damage range) {
-        guard.readableOnlyElsewhere(range);
     }
 
     /// What is known to be damaged in the log's files, and not mended yet.
@@ -617,13 +592,6 @@ public final class PartitionLog implements ScrubbedLog {
     @Override
     public boolean replace(SegmentSet seen, List<LogSegment> old, LogSegment cleaned) {
         return replacement().replace(seen.truncations(), old, cleaned);
-    }
-
-    /// As [#replace(SegmentSet, List, LogSegment)] for adjacent replacements: a crash leaves all of them or none.
-    ///
-    /// @param newEpochs where the batches of the new segments show leader epochs to begin
-    public boolean replaceAll(SegmentSet seen, List<Replacement> all, LeaderEpochHistory newEpochs) {
-        return replacement().replace(seen.truncations(), all, newEpochs);
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.moldau.log;
 
 import io.moldau.log.PartitionLog.Vacated;
-import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.LogSegment;
-import io.moldau.log.segment.Replacement;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
@@ -131,24 +129,8 @@ final class SegmentReplacement {
     ///
     /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
     boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned) {
-        return replace(seenTruncations, List.of(new Replacement(old, cleaned)), LeaderEpochHistory.EMPTY);
-    }
-
-    /// Several at once: after a crash at any point the log has all of them or none. Recovery completes a swap only if
-    /// no earlier segment is still named as unfinished, so the renaming of the first one commits all.
-    ///
-    /// @param all adjacent, the oldest first
-    /// @param newEpochs where the batches of the new segments show leader epochs to begin
-    boolean replace(int seenTruncations, List<Replacement> all, LeaderEpochHistory newEpochs) {
         var place = home.place();
-        var old = all.stream().flatMap(it -> it.old().stream()).toList();
         try {
-            if (all.size() > 1) {
-                for (var later : all.subList(1, all.size())) {
-                    later.cleaned().renameTo(SegmentFiles.SWAP);
-                }
-                environment.storage().syncDirectory(place.directory());
-            }
             content.lock();
             try {
                 var state = content.state();
@@ -160,11 +142,10 @@ final class SegmentReplacement {
                     home.beforeChange();
                     home.beforeReplacement();
                 });
-                exchangeFiles(all);
-                epochs.include(newEpochs, state.view().localLogStartOffset());
+                exchangeFiles(old, cleaned);
                 var after = new ArrayList<>(List.of(state.segments()));
                 after.subList(first, first + old.size()).clear();
-                after.addAll(first, all.stream().map(Replacement::cleaned).toList());
+                after.add(first, cleaned);
                 guard.gone(old);
                 content.publishSegments(after.toArray(LogSegment[]::new));
             } finally {
@@ -183,21 +164,16 @@ final class SegmentReplacement {
         }
     }
 
-    private void exchangeFiles(List<Replacement> all) throws IOException {
-        for (var next : all) {
-            for (var segment : next.old()) {
-                segment.holdIndexes();
-            }
+    private void exchangeFiles(List<LogSegment> old, LogSegment cleaned) throws IOException {
+        for (var segment : old) {
+            segment.holdIndexes();
         }
-        all.getFirst().cleaned().renameTo(SegmentFiles.SWAP);
-        for (var next : all) {
-            for (var segment : next.old()) {
-                segment.renameTo(SegmentFiles.DELETED);
-                doomed.addRenamed(
-                        segment, segment.baseOffset() != next.cleaned().baseOffset());
-            }
-            next.cleaned().renameTo("");
+        cleaned.renameTo(SegmentFiles.SWAP);
+        for (var segment : old) {
+            segment.renameTo(SegmentFiles.DELETED);
+            doomed.addRenamed(segment, segment.baseOffset() != cleaned.baseOffset());
         }
+        cleaned.renameTo("");
     }
 
     /// Whether what a compaction is making of the log is worthless.

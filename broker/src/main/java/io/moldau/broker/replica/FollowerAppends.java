@@ -43,9 +43,6 @@ final class FollowerAppends {
     /// since.
     private int fetchedFrom = -1;
 
-    /// Owned by the mailbox: whether this replica can be elected cleanly.
-    private boolean electable;
-
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
 
@@ -64,7 +61,6 @@ final class FollowerAppends {
     /// Inside the mailbox.
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
-        electable = registration.isr().contains(localId) || registration.elr().contains(localId);
         balancing = registration.isBalancing()
                 && registration.addingReplicas().contains(localId)
                 && !registration.isr().contains(localId);
@@ -206,38 +202,19 @@ final class FollowerAppends {
                         term.leaderEpoch());
             }
             keepAcknowledged(term, Math.max(offset, confirmedEnd));
-            // Compaction may have removed earlier values in favor of records that the leader does not have.
-            truncate(offset, log.mayBeCompactedBeyond(offset));
+            log.truncateTo(offset);
+            afterCut();
         });
     }
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            boolean differs = offset < log.view().logEndOffset();
-            if (differs) {
+            if (offset < log.view().logEndOffset()) {
                 partition.services.replication().truncations().keep(log, offset, term);
             }
-            // The batches may differ only because the leader has dropped a tombstone or a marker.
-            truncate(offset, differs && (log.config().compact() || offset < log.cleanedUpTo()));
-        });
-    }
-
-    /// Inside the mailbox.
-    ///
-    /// @param changesEarlierRecords whether the records before `offset` mean something else without the later ones.
-    ///     They are then fetched again too, unless this replica may be elected meanwhile
-    private void truncate(long offset, boolean changesEarlierRecords) {
-        long start = log.view().localLogStartOffset();
-        if (changesEarlierRecords && !electable && start < offset) {
-            LOG.info(
-                    "Fetching a compacted log again after a truncation partition={} offset={}",
-                    partition.topicPartition(),
-                    offset);
-            log.truncateTo(start);
-        } else {
             log.truncateTo(offset);
-        }
-        afterCut();
+            afterCut();
+        });
     }
 
     void startAgainAsFollower(FollowerTerm term, long offset, FollowerCallback callback) {

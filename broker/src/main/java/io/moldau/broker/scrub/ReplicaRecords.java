@@ -12,9 +12,8 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +50,21 @@ public final class ReplicaRecords implements SoundRecords {
     @Override
     public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
         release();
-        for (int broker : brokers(log)) {
+        MetadataImage now = image.get();
+        TopicImage topic = now.topics().topic(log.topicPartition().topic());
+        PartitionRegistration partition =
+                topic == null ? null : topic.partition(log.topicPartition().partition());
+        if (topic == null || partition == null || !topic.id().equals(log.topicId())) {
+            return null;
+        }
+        var brokers = new LinkedHashSet<Integer>();
+        brokers.add(partition.leader());
+        brokers.addAll(partition.isr());
+        for (int broker : brokers) {
+            BrokerRegistration registration = now.cluster().broker(broker);
+            if (broker == localId || registration == null || registration.fenced()) {
+                continue;
+            }
             ByteBuffer batches = fetch(log, broker, offset, upTo);
             if (batches != null) {
                 return batches;
@@ -63,48 +76,6 @@ public final class ReplicaRecords implements SoundRecords {
                     offset);
         }
         return null;
-    }
-
-    @Override
-    public List<SoundRecords> replicas(SegmentedLog log) {
-        return brokers(log).stream().<SoundRecords>map(Replica::new).toList();
-    }
-
-    private final class Replica implements SoundRecords {
-        private final int broker;
-
-        Replica(int broker) {
-            this.broker = broker;
-        }
-
-        @Override
-        public @Nullable ByteBuffer fetch(SegmentedLog log, long offset, long upTo) {
-            release();
-            return brokers(log).contains(broker) ? ReplicaRecords.this.fetch(log, broker, offset, upTo) : null;
-        }
-
-        @Override
-        public void release() {
-            ReplicaRecords.this.release();
-        }
-    }
-
-    /// The leader, then the other in-sync replicas.
-    private List<Integer> brokers(SegmentedLog log) {
-        MetadataImage now = image.get();
-        TopicImage topic = now.topics().topic(log.topicPartition().topic());
-        PartitionRegistration partition =
-                topic == null ? null : topic.partition(log.topicPartition().partition());
-        if (topic == null || partition == null || !topic.id().equals(log.topicId())) {
-            return List.of();
-        }
-        return Stream.concat(Stream.of(partition.leader()), partition.isr().stream())
-                .distinct()
-                .filter(broker -> {
-                    BrokerRegistration registration = now.cluster().broker(broker);
-                    return broker != localId && registration != null && !registration.fenced();
-                })
-                .toList();
     }
 
     @Override
@@ -155,6 +126,7 @@ public final class ReplicaRecords implements SoundRecords {
             if (batch.baseOffset() >= upTo) {
                 break;
             }
+            // The log start can lie within the first batch.
             if ((end > from ? batch.baseOffset() : batch.lastOffset()) < next
                     || batch.nextOffset() > upTo
                     || !batch.isCrcValid()) {

@@ -12,6 +12,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.clean.CleaningPolicy;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,6 +118,13 @@ public final class LogCleaner {
 
     synchronized void release(TopicPartition partition) {
         inProgress.remove(partition);
+    }
+
+    /// The log has been repaired.
+    synchronized void retryNow(TopicPartition partition) {
+        if (failures.remove(partition) != null) {
+            tellUncleanable();
+        }
     }
 
     // ---- which
@@ -318,6 +326,10 @@ public final class LogCleaner {
         if (!(cause instanceof IOException || cause instanceof ApiException)) {
             // No file says where to look.
             LOG.error("Compaction failed with an internal error partition={}", log.topicPartition(), cause);
+        }
+        if (cause instanceof CorruptLogException) {
+            // The longer it waits for a repair, the further the other replicas' compaction gets ahead.
+            dirs.scrubber().suspect(log.topicPartition());
         }
         metrics.cleaningFailed(log.topicPartition());
         tellUncleanable();

@@ -6,15 +6,12 @@ import io.moldau.common.time.Time;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleaningPace;
-import io.moldau.log.clean.CompactionTraces;
-import io.moldau.log.scrub.LogRefetch;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
-import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.StorageException;
-import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +20,8 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +44,7 @@ public final class LogScrubber {
     private final RandomGenerator random;
     private final Deque<TopicPartition> left = new ArrayDeque<>();
     private final Map<TopicPartition, Retry> retries = new HashMap<>();
+    private final Set<TopicPartition> suspects = ConcurrentHashMap.newKeySet();
     private long passBeganMs;
     private boolean begun;
 
@@ -103,19 +103,11 @@ public final class LogScrubber {
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
             }
-            boolean compacted = log.config().compact() || log.cleanedUpTo() >= 0;
-            var outcome = new Mending(log, log.config().indexIntervalBytes(), source, pace).repair(damage, compacted);
-            if (outcome == Mending.Outcome.COMPACTED_DIFFERENTLY) {
-                log.hopeless(damage, false);
-                try {
-                    outcome = refetch(log, source, pace);
-                } finally {
-                    log.readableOnlyElsewhere(outcome == Mending.Outcome.MENDED ? null : damage);
-                }
-            }
-            switch (outcome) {
+            compactAgainFrom(log, damage);
+            switch (new Mending(log, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
+                    dirs.cleaner().retryNow(log.topicPartition());
                     LOG.info(
                             "Repaired a corrupt segment from another replica partition={} offsets={}-{} file={}",
                             log.topicPartition(),
@@ -124,16 +116,13 @@ public final class LogScrubber {
                             damage.what());
                     metrics.mended(log.topicPartition());
                 }
-                case COMPACTED_DIFFERENTLY ->
-                    later(log, "the replicas are compacted differently, and none could supply the whole log");
                 case NOT_TO_BE_HAD -> {
-                    log.readableOnlyElsewhere(null);
                     log.hopeless(damage, true);
                     later(log, "no other in-sync replica could supply them");
                 }
                 case LATER -> later(log, "the log changed meanwhile");
             }
-        } catch (CorruptLogException | ApiException | MalformedMessageException e) {
+        } catch (CorruptLogException | ApiException e) {
             later(log, String.valueOf(e.getMessage()));
         } catch (StorageException e) {
             later(log, "its log directory failed");
@@ -142,57 +131,15 @@ public final class LogScrubber {
         }
     }
 
-    private Mending.Outcome refetch(PartitionLog log, SoundRecords source, CleaningPace pace) throws IOException {
-        LOG.info(
-                "Fetching a corrupt log again, as the replicas are compacted differently partition={}",
-                log.topicPartition());
-        // No replica serves an uncommitted tail, so the active segment stays out of it if it can.
-        try (var view = log.pinSegments()) {
-            if (view != null && CompactionTraces.mayExistInActiveSegment(view)) {
-                log.roll();
-            }
-        }
-        for (SoundRecords replica : source.replicas(log)) {
-            var config = log.config();
-            var limited = new SpaceLimit(dirs.usableBytes(log.logDir()) / 2, pace);
-            SegmentSet view = log.pinSegments();
-            if (view == null) {
-                return Mending.Outcome.LATER;
-            }
-            try (view;
-                    var refetch = new LogRefetch(
-                            log, view, config.segmentBytes(), config.indexIntervalBytes(), replica, limited)) {
-                if (refetch.fetch()) {
-                    // A tombstone here may replace values that were fetched: the next compaction must read all keys.
-                    log.cleaned(view, view.localLogStartOffset());
-                    return log.replaceAll(view, refetch.replacements(), refetch.epochs())
-                            ? Mending.Outcome.MENDED
-                            : Mending.Outcome.LATER;
+    /// The source may still have values that later records here have replaced. The next compaction must read those
+    /// keys again, or it would drop a tombstone and keep its value.
+    private static void compactAgainFrom(PartitionLog log, Damage damage) {
+        if (damage.ofRecords() && log.cleanedUpTo() > damage.segment()) {
+            try (var view = log.pinSegments()) {
+                if (view != null) {
+                    log.cleaned(view, damage.segment());
                 }
             }
-            if (limited.left < 0) {
-                throw new IOException(
-                        "The repair needs a copy of the log, which takes more than half of the free space in '"
-                                + log.logDir() + "'. Free space there, or move the replica to another broker");
-            }
-        }
-        return Mending.Outcome.COMPACTED_DIFFERENTLY;
-    }
-
-    /// Ends a copy before it can fill the disk.
-    private static final class SpaceLimit implements CleaningPace {
-        private final CleaningPace pace;
-        private long left;
-
-        SpaceLimit(long bytes, CleaningPace pace) {
-            this.left = bytes;
-            this.pace = pace;
-        }
-
-        @Override
-        public boolean spent(long bytes) {
-            left -= bytes;
-            return left >= 0 && pace.spent(bytes);
         }
     }
 
@@ -232,7 +179,18 @@ public final class LogScrubber {
         return true;
     }
 
+    /// Has the log read next. Any thread may call this.
+    void suspect(TopicPartition partition) {
+        suspects.add(partition);
+    }
+
     private @Nullable PartitionLog next(long intervalMs) {
+        for (var suspect : suspects) {
+            suspects.remove(suspect);
+            if (dirs.get(suspect) instanceof PartitionLog log) {
+                return log;
+            }
+        }
         long nowMs = time.milliseconds();
         if (left.isEmpty() && (!begun || nowMs - passBeganMs >= intervalMs)) {
             var all = new ArrayList<TopicPartition>();

@@ -6,6 +6,9 @@ import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.segment.SegmentedLog;
+import io.moldau.wire.record.BatchBuilder;
+import io.moldau.wire.record.RecordBatch;
+import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,13 +25,11 @@ public final class Mending {
         /// No other replica could give the records.
         NOT_TO_BE_HAD,
         /// The log was cut or deleted meanwhile, or the pace ended it: look at it again.
-        LATER,
-        /// The other replica has other batches at these offsets, because one of the two was compacted further.
-        /// Mixing them could lose a tombstone or a marker, or restore a record that one has deleted.
-        COMPACTED_DIFFERENTLY
+        LATER
     }
 
     private static final int CHUNK = 256 << 10;
+    private static final long NOT_FETCHED = -1;
 
     private final SegmentedLog log;
     private final int indexIntervalBytes;
@@ -48,11 +49,6 @@ public final class Mending {
     ///
     /// @throws IOException if the disk fails
     public Outcome mend(Damage damage) throws IOException {
-        return repair(damage, true);
-    }
-
-    /// [#mend], for a caller that knows whether any replica may have `compacted` the log.
-    public Outcome repair(Damage damage, boolean compacted) throws IOException {
         try (var view = log.pinSegments()) {
             if (view == null) {
                 return Outcome.LATER;
@@ -60,18 +56,18 @@ public final class Mending {
             var segments = view.segments();
             for (int i = 0; i + 1 < segments.size(); i++) {
                 if (segments.get(i).baseOffset() == damage.segment()) {
-                    return mend(view, segments.get(i), view.endOf(i), compacted);
+                    return mend(view, segments.get(i), view.endOf(i));
                 }
             }
             return Outcome.LATER;
         }
     }
 
-    private Outcome mend(SegmentSet view, LogSegment segment, long endOffset, boolean compacted) throws IOException {
+    private Outcome mend(SegmentSet view, LogSegment segment, long endOffset) throws IOException {
         var mended = log.createCleaned(segment.baseOffset());
         boolean used = false;
         try {
-            var outcome = write(view, segment, mended, endOffset, compacted);
+            var outcome = write(view, segment, mended, endOffset);
             if (outcome == Outcome.MENDED) {
                 var aborted = segment.transactionIndex().cursor(Long.MIN_VALUE);
                 for (var entry = aborted.next(); entry != null; entry = aborted.next()) {
@@ -92,9 +88,7 @@ public final class Mending {
         }
     }
 
-    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset, boolean compacted)
-            throws IOException {
-        var batches = new FetchedBatches(log, source, view.localLogStartOffset(), indexIntervalBytes, pace);
+    private Outcome write(SegmentSet view, LogSegment segment, LogSegment mended, long endOffset) throws IOException {
         var check = new SegmentCheck(
                 segment, new SegmentCheck.Bounds(segment.sizeInBytes(), endOffset, view.leaderEpochs()), checking);
         int copyFrom = 0;
@@ -124,14 +118,16 @@ public final class Mending {
             if (damage == null) {
                 return Outcome.MENDED;
             }
-            int before = mended.sizeInBytes();
-            long fetchedUpTo = batches.append(damage.fromOffset(), damage.toOffset(), mended, _ -> {});
-            if (fetchedUpTo == FetchedBatches.NOT_FETCHED) {
-                return Outcome.NOT_TO_BE_HAD;
-            }
-            if (!fills(damage, mended.sizeInBytes() - before, view.localLogStartOffset(), compacted)
-                    || (damage.toPosition() >= segment.sizeInBytes() && leavesGap(view, fetchedUpTo, endOffset))) {
-                return Outcome.COMPACTED_DIFFERENTLY;
+            try {
+                long fetchedUpTo = fetch(damage, view.localLogStartOffset(), mended);
+                if (fetchedUpTo == NOT_FETCHED) {
+                    return Outcome.NOT_TO_BE_HAD;
+                }
+                if (fetchedUpTo < endOffset && damage.toPosition() >= segment.sizeInBytes()) {
+                    endWithBatch(view, mended, endOffset);
+                }
+            } finally {
+                source.release();
             }
             check.skip();
             copyFrom = check.nextPosition();
@@ -146,21 +142,56 @@ public final class Mending {
             if (read <= 0) {
                 throw new IOException("'" + from.path() + "' ends at byte " + at + " of " + end);
             }
-            FetchedBatches.write(to, copy.flip());
+            append(to, copy.flip());
             at += read;
         }
     }
 
-    /// The size is all that is known of the corrupt batches. It proves nothing if some of them are below the log start.
-    private static boolean fills(Damage damage, int fetchedBytes, long logStartOffset, boolean compacted) {
-        boolean hasRecords = Math.max(damage.fromOffset(), logStartOffset) < damage.toOffset();
-        return !hasRecords
-                || fetchedBytes == damage.toPosition() - damage.fromPosition()
-                || (damage.fromOffset() < logStartOffset && !compacted);
+    private static void append(LogSegment to, ByteBuffer bytes) throws IOException {
+        int size = bytes.remaining();
+        to.write(bytes);
+        to.publish(to.sizeInBytes() + size);
     }
 
-    /// Recovery takes a gap between segments for a loss, unless Kafka left it.
-    private static boolean leavesGap(SegmentSet view, long fetchedUpTo, long endOffset) throws IOException {
-        return fetchedUpTo < endOffset && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset);
+    /// The source has compacted the segment's last batch away. As in compaction, a header stays in its place: recovery
+    /// takes a gap between segments for a loss, unless Kafka left it.
+    private void endWithBatch(SegmentSet view, LogSegment repaired, long endOffset) throws IOException {
+        if (repaired.canHold(endOffset) && !SegmentGaps.allowsBefore(view.storage(), view.directory(), endOffset)) {
+            ByteBuffer header = new BatchBuilder()
+                    .baseOffset(endOffset - 1)
+                    .partitionLeaderEpoch(view.leaderEpochs().epochForOffset(endOffset - 1))
+                    .build();
+            repaired.index(RecordBatch.at(header), repaired.sizeInBytes(), indexIntervalBytes);
+            append(repaired, header);
+        }
+    }
+
+    /// @param logStartOffset no replica serves the records below it, and no reader needs them
+    /// @return the offset after the last batch that the source has there
+    private long fetch(Damage damage, long logStartOffset, LogSegment repaired) throws IOException {
+        long next = damage.fromOffset();
+        while (Math.max(next, logStartOffset) < damage.toOffset()) {
+            var fetched = source.fetch(log, Math.max(next, logStartOffset), damage.toOffset());
+            if (fetched == null) {
+                return NOT_FETCHED;
+            }
+            if (!fetched.hasRemaining()) {
+                // The source has compacted the rest away.
+                break;
+            }
+            int position = repaired.sizeInBytes();
+            var batches = new RecordBatches(fetched.duplicate());
+            while (batches.tryNext() == RecordBatches.Step.BATCH) {
+                RecordBatch batch = batches.batch();
+                if (batch.baseOffset() < next) {
+                    return NOT_FETCHED;
+                }
+                repaired.index(batch, position, indexIntervalBytes);
+                position += batch.sizeInBytes();
+                next = batch.nextOffset();
+            }
+            append(repaired, fetched);
+        }
+        return next;
     }
 }

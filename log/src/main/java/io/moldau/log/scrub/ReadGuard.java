@@ -28,7 +28,6 @@ public final class ReadGuard {
     public record Admission(int start, int end, @Nullable Damage stoppedAt, List<Damage> found) {}
 
     private volatile List<Damage> damages = List.of();
-    private volatile @Nullable Damage readableElsewhere;
 
     /// All that is known, in no order.
     public List<Damage> damages() {
@@ -145,8 +144,8 @@ public final class ReadGuard {
         return damage.hopeless()
                 ? new ApiException(
                         Errors.CORRUPT_MESSAGE,
-                        records + ". No other in-sync replica can supply them: continue from offset "
-                                + damage.toOffset() + ", or restore the file")
+                        records + ". No other in-sync replica has them: continue from offset " + damage.toOffset()
+                                + ", or restore the file")
                 // A client comes back for this by itself.
                 : new ApiException(Errors.KAFKA_STORAGE_ERROR, records + ". They are fetched from another replica");
     }
@@ -188,17 +187,6 @@ public final class ReadGuard {
         damages = damages.stream()
                 .map(known -> isSame(known, damage) ? known.withHopeless(isHopeless) : known)
                 .toList();
-    }
-
-    /// Whether another replica serves a corrupt range that could not be repaired from it.
-    public boolean isReadableOnlyElsewhere() {
-        Damage range = readableElsewhere;
-        return range != null && isKnown(range);
-    }
-
-    /// @param range null if there is none
-    public void readableOnlyElsewhere(@Nullable Damage range) {
-        readableElsewhere = range;
     }
 
     /// Other files have taken the place of those segments, or the log does not have them any more.

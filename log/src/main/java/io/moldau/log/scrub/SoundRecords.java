@@ -2,7 +2,6 @@ package io.moldau.log.scrub;
 
 import io.moldau.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Another copy of a log's records.
@@ -13,17 +12,11 @@ public interface SoundRecords {
     SoundRecords NONE = (log, offset, upTo) -> null;
 
     /// Some whole, sound batches from the one that holds `offset` on, all below `upTo`; empty if the copy has none
-    /// there (any more), as
-    /// after a compaction. May wait.
+    /// there, as after a compaction. May wait.
     ///
     /// @return null if no copy can be asked, or none reaches that far
     @Nullable
     ByteBuffer fetch(SegmentedLog log, long offset, long upTo);
-
-    /// Each replica that [#fetch] may choose from, as a source of its own.
-    default List<SoundRecords> replicas(SegmentedLog log) {
-        return List.of(this);
-    }
 
     /// The bytes of the last fetch are no longer needed.
     default void release() {}

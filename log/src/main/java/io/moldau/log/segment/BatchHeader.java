@@ -99,14 +99,6 @@ public final class BatchHeader {
         return baseOffset() + chunk.getInt(at + RecordBatch.LAST_OFFSET_DELTA_OFFSET);
     }
 
-    public boolean isControl() {
-        return (chunk.getShort(at + RecordBatch.ATTRIBUTES_OFFSET) & RecordBatch.CONTROL_MASK) != 0;
-    }
-
-    public int recordCount() {
-        return chunk.getInt(at + RecordBatch.RECORD_COUNT_OFFSET);
-    }
-
     public long maxTimestamp() {
         return chunk.getLong(at + RecordBatch.MAX_TIMESTAMP_OFFSET);
     }

@@ -223,11 +223,6 @@ public final class LogSegment {
         // Without a suffix it is part of the log, which holds its reference.
     }
 
-    /// Whether its files are still named as a replacement that recovery deletes.
-    public boolean isUnfinished() {
-        return suffix.equals(SegmentFiles.CLEANED);
-    }
-
     /// The directory was renamed.
     public void movedTo(Path newDirectory) {
         directory = newDirectory;

@@ -71,7 +71,7 @@ class MendingTest {
     }
 
     @Seeds(count = 30)
-    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesNoGapBetweenSegments(long seed) throws IOException {
+    void aSegmentsLastBatchThatTheSourceCompactedAwayLeavesAHeader(long seed) throws IOException {
         var random = new Random(seed);
         var damaged = DamagedLog.contiguous(random);
         damaged.log().roll();
@@ -96,13 +96,10 @@ class MendingTest {
 
         assertThat(damaged.log().damages()).isEmpty();
         long last = damaged.written.lastKey() - 1;
-        // Unless the segment was merged with the next one.
-        if (damaged.storage.exists(SegmentFiles.path(DamagedLog.PARTITION, last + 1, SegmentFiles.LOG))) {
-            var header = RecordBatch.at(LogFixture.bytes(damaged.log(), last, last + 1));
-            assertThat(header.baseOffset()).isEqualTo(last);
-            assertThat(header.recordCount()).isZero();
-            damaged.written.put(last, header.slice());
-        }
+        var header = RecordBatch.at(LogFixture.bytes(damaged.log(), last, last + 1));
+        assertThat(header.baseOffset()).isEqualTo(last);
+        assertThat(header.recordCount()).isZero();
+        damaged.written.put(last, header.slice());
         assertThat(damaged.refused()).isEmpty();
         switch (random.nextInt(3)) {
             case 0 -> damaged.fixture.dirs().close();
@@ -113,22 +110,6 @@ class MendingTest {
             }
         }
         assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
-        assertThat(damaged.refused()).isEmpty();
-    }
-
-    @Seeds(count = 30)
-    void aReplicaThatIsCompactedAlikeIsAskedForTheCorruptRangeOnly(long seed) {
-        var damaged = DamagedLog.compacted(new Random(seed));
-        damaged.restart().open();
-        damaged.flip();
-        var scrubber = damaged.fixture.dirs().scrubber();
-        scrubber.scrubNext(pace, WEEK_MS);
-        Damage damage = damaged.log().damages().getFirst();
-
-        scrubber.mendNext(
-                (log, offset, upTo) -> damage.holds(offset) ? replica(damaged).fetch(log, offset, upTo) : null, pace);
-
-        assertThat(damaged.log().damages()).isEmpty();
         assertThat(damaged.refused()).isEmpty();
     }
 

@@ -18,7 +18,6 @@ import io.moldau.broker.lifecycle.BrokerRegistrar;
 import io.moldau.broker.lifecycle.SeenMetadata;
 import io.moldau.broker.metadata.HungUpBrokers;
 import io.moldau.broker.replica.AlterPartitionSender;
-import io.moldau.broker.replica.CorruptLeaders;
 import io.moldau.broker.replica.DirectoryAssignments;
 import io.moldau.broker.replica.FollowerBrokers;
 import io.moldau.broker.replica.KeptRecords;
@@ -77,7 +76,6 @@ public final class ReplicaComponent implements Component {
     private final ReplicaMoves moves;
     private final Movers movers;
     private volatile @Nullable LogRenewal renewal;
-    private volatile @Nullable CorruptLeaders corruptLeaders;
 
     public ReplicaComponent(NodeContext node, StorageComponent storage, SeenMetadata seen, ReplicaMetrics metrics) {
         this.node = node;
@@ -270,7 +268,6 @@ public final class ReplicaComponent implements Component {
     /// @param gate what the publishers are behind
     public void renewLogs(RecoveryGate gate) {
         renewal = new LogRenewal(logs, partitions, assignments, gate);
-        corruptLeaders = new CorruptLeaders(logs, partitions, assignments, node.time());
     }
 
     /// Has followers that lag too long proposed to leave the ISR, and looks after replicas without a usable log.
@@ -280,10 +277,6 @@ public final class ReplicaComponent implements Component {
         LogRenewal renewing = renewal;
         if (renewing != null) {
             renewing.look();
-        }
-        CorruptLeaders leaders = corruptLeaders;
-        if (leaders != null) {
-            leaders.check();
         }
     }
 

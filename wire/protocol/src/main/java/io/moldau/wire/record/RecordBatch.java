@@ -55,7 +55,7 @@ public final class RecordBatch {
     static final int COMPRESSION_MASK = 0x07;
     static final int TIMESTAMP_TYPE_MASK = 0x08;
     static final int TRANSACTIONAL_MASK = 0x10;
-    public static final int CONTROL_MASK = 0x20;
+    static final int CONTROL_MASK = 0x20;
     static final int DELETE_HORIZON_MASK = 0x40;
 
     // Its length, attributes, two deltas, the lengths of key and value, and the count of headers.
