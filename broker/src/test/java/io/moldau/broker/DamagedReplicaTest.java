@@ -4,7 +4,6 @@ import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
-import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,13 +15,10 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,50 +75,6 @@ class DamagedReplicaTest {
             await(() -> alone.refusal() != null);
             assertThat(alone.refusal()).contains("alone-0", "Restore the file");
             assertThat(records("alone-0")).hasSize(100);
-        }
-    }
-
-    @Test
-    void ifTheSourceIsLostDuringTheCopyTheCorruptLogIsKeptAndWhatWasCopiedLeads() throws Exception {
-        var partition = new TopicPartition("t", 0);
-        try (TestCluster cluster = TestCluster.combined(data, 3).start();
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer())) {
-            admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(3, DAMAGED)))
-                            .configs(Map.of("follower.replication.throttled.replicas", "*"))))
-                    .all()
-                    .get();
-            for (int i = 0; i < 8; i++) {
-                producer.send(new ProducerRecord<>("t", new byte[600_000])).get();
-            }
-            var rate = new ConfigEntry("follower.replication.throttled.rate", "1");
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(DAMAGED)),
-                            List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-            cluster.stop(DAMAGED);
-            Files.write(records("t-0"), new byte[100]);
-            cluster.start();
-            producer.send(new ProducerRecord<>("t", new byte[1])).get();
-            await(() -> cluster.node(DAMAGED).logDirs().get(partition) instanceof PartitionLog copy
-                    && copy.refusal() == null
-                    && copy.logEndOffset() < 8
-                    && copy.logEndOffset() > 0);
-
-            cluster.stop(3);
-            Files.move(data.resolve("node-3").resolve("t-0"), data.resolve("lost"));
-            await(() ->
-                    !cluster.node(DAMAGED).logDirs().strays().values().stream().allMatch(List::isEmpty));
-            cluster.start();
-
-            await(() ->
-                    cluster.node(1).metadata().image().topics().partition(partition) instanceof PartitionRegistration it
-                            && it.leader() == DAMAGED);
-            assertThat(setAside()).singleElement().asString().doesNotContain("damaged0");
         }
     }
 

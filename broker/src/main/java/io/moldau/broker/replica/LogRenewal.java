@@ -70,16 +70,6 @@ public final class LogRenewal {
             }
         }
         for (TopicPartition partition : copying) {
-            if (step(partition) == Step.KEEP) {
-                copying.remove(partition);
-                LOG.error(
-                        "No in-sync replica is left to copy from; the corrupt log is kept as a stray log partition={}",
-                        partition);
-                logs.keepCorrupt(partition);
-                // What was copied may be the longest log now, so the controller has to be able to elect it.
-                assignments.found(partition);
-                continue;
-            }
             if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
                 continue;
             }

@@ -71,7 +71,6 @@ public final class LogDirs implements AutoCloseable {
     private final List<LogDirectory> directories = new ArrayList<>();
     private final List<Consumer<LogDirState.Offline>> listeners = new CopyOnWriteArrayList<>();
     private final Queue<DoomedDirectory> doomed = new ConcurrentLinkedQueue<>();
-    private final Queue<TopicPartition> corruptToKeep = new ConcurrentLinkedQueue<>();
     private final LogMaintenance maintenance;
     private final LogCleaner cleaner;
     private final LogScrubber scrubber;
@@ -590,31 +589,6 @@ public final class LogDirs implements AutoCloseable {
         }
     }
 
-    /// The files that [#setAsideDamaged] has set aside may be the best copy: the next maintenance makes them a stray
-    /// log, which only a person removes.
-    public void keepCorrupt(TopicPartition partition) {
-        corruptToKeep.add(partition);
-    }
-
-    private void makeStray(TopicPartition partition) {
-        for (var copy : List.copyOf(doomed)) {
-            if (LogDirectory.isDamagedCopyOf(copy.path(), partition)
-                    && copy.owner().isOnline()) {
-                Path directory = copy.owner().path();
-                try {
-                    storage.rename(
-                            copy.path(),
-                            directory.resolve(LogDirectory.strayName(partition, Uuid.random(config.random()))));
-                    doomed.remove(copy);
-                    strayFolders.added(directory);
-                    storage.syncDirectory(directory);
-                } catch (IOException e) {
-                    throw copy.owner().unlessOutOfDescriptors("Renaming '" + copy.path() + "' failed", e);
-                }
-            }
-        }
-    }
-
     private LogDirectory directoryAt(Path path) {
         for (var directory : directories) {
             if (directory.path().equals(path)) {
@@ -759,10 +733,6 @@ public final class LogDirs implements AutoCloseable {
 
     /// @param mayGoOn asked before each file, or segment of one
     void deleteDirectories(long nowMs, BooleanSupplier mayGoOn) {
-        for (var partition : List.copyOf(corruptToKeep)) {
-            makeStray(partition);
-            corruptToKeep.remove(partition);
-        }
         for (Iterator<DoomedDirectory> left = doomed.iterator(); left.hasNext() && mayGoOn.getAsBoolean(); ) {
             var next = left.next();
             if (next.deleteAtMs() > nowMs && next.owner().space().level() == SpaceLevel.AMPLE) {
