@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.TopicPartition;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -75,6 +78,41 @@ class DamagedReplicaTest {
             await(() -> alone.refusal() != null);
             assertThat(alone.refusal()).contains("alone-0", "Restore the file");
             assertThat(records("alone-0")).hasSize(100);
+        }
+    }
+
+    @Test
+    void aNewCoordinatorDoesNotLoadAnOffsetThatWasCorruptedWhileItFollowed() throws Exception {
+        var offsets = new TopicPartition("__consumer_offsets", 0);
+        var read = new org.apache.kafka.common.TopicPartition("t", 0);
+        TestCluster cluster = TestCluster.combined(data, 3);
+        for (int id = 1; id <= 3; id++) {
+            cluster.set(id, "offsets.topic.num.partitions", "1").set(id, "offsets.topic.replication.factor", "3");
+        }
+        try (cluster;
+                Admin admin =
+                        Admin.create(Map.of("bootstrap.servers", cluster.start().bootstrapServers()))) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 3))).all().get();
+            var committed = new OffsetAndMetadata(7, "intact");
+            admin.alterConsumerGroupOffsets("g", Map.of(read, committed)).all().get();
+            PartitionRegistration before = Objects.requireNonNull(
+                    cluster.node(1).metadata().image().topics().partition(offsets));
+            int successor = before.replicas().get(1);
+            Path segment = data.resolve("node-" + successor)
+                    .resolve(offsets.toString())
+                    .resolve("00000000000000000000.log");
+            try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+                file.seek(Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("intact"));
+                file.write('X');
+            }
+
+            cluster.stop(before.leader());
+
+            assertThat(admin.listConsumerGroupOffsets("g")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsEntry(read, committed);
+            assertThat(Files.readString(segment, StandardCharsets.ISO_8859_1)).contains("intact");
         }
     }
 
