@@ -72,6 +72,12 @@ class FileLimitIT {
                     for (int i = 0; i < CONNECTIONS; i++) {
                         idle.add(new Socket(address.getHost(), address.getPort()));
                     }
+                    // The connections wait in the kernel's queue until the node accepts them.
+                    Socket last = idle.getLast();
+                    last.setSoTimeout(60_000);
+                    assertThat(last.getInputStream().read())
+                            .as("the last connection is closed")
+                            .isNegative();
                     writeToEach(producer, partitions.subList(0, LIMIT / 2), "crowded");
                     assertThat(descriptorMetrics(admin))
                             .containsPattern("moldau_file_descriptors_refused_total\\{use=\"clients\"} [1-9]")
