@@ -11,6 +11,7 @@ import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
+import io.moldau.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Corrupt records in two replicas of which only one has compacted a deleted value away.
+/// Two replicas that compact at different times. Only the test's thread compacts.
 class CompactedReplicasTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -50,9 +51,10 @@ class CompactedReplicasTest {
     void write() throws Exception {
         cluster = TestCluster.combined(data, 3);
         for (int id : List.of(LEADER, FOLLOWER)) {
-            cluster.set(id, "log.cleaner.threads", "0");
+            cluster.set(id, "log.cleaner.backoff.ms", "20");
         }
         cluster.start();
+        pauseCleaners();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             var topic = new NewTopic("t", Map.of(0, List.of(LEADER, FOLLOWER)))
                     .configs(Map.of(
@@ -70,6 +72,13 @@ class CompactedReplicasTest {
         produce("last", "last-value");
     }
 
+    private void pauseCleaners() {
+        long tester = Thread.currentThread().threadId();
+        for (int id : List.of(LEADER, FOLLOWER)) {
+            cleaner(id).pauseWhile(() -> Thread.currentThread().threadId() != tester);
+        }
+    }
+
     @AfterEach
     void close() {
         producer.close();
@@ -78,18 +87,47 @@ class CompactedReplicasTest {
 
     @Test
     void aValueThatARepairRestoresIsCompactedAwayWithItsTombstone() throws Exception {
-        assertThat(compact()).isTrue();
+        assertThat(compact(LEADER)).isTrue();
         assertThat(records(LEADER)).contains("deleted-key").doesNotContain("deleted-value");
         corruptLast(LEADER, "first-value");
 
         // The failed compaction has the log scrubbed.
-        compact();
+        compact(LEADER);
 
-        await(() -> cleaner().uncleanable().isEmpty());
+        await(() -> cleaner(LEADER).uncleanable().isEmpty());
         assertThat(records(LEADER)).contains("first-value", "deleted-value");
-        await(() -> !cleaner().isAtWork());
-        assertThat(compact()).isTrue();
-        assertThat(records(LEADER)).contains("kept-value").doesNotContain("deleted-key");
+        await(() -> !cleaner(LEADER).isAtWork());
+        assertThat(compact(LEADER)).isTrue();
+        assertThat(records(LEADER)).contains("kept-value", "deleted-key").doesNotContain("deleted-value");
+    }
+
+    @Test
+    void aTombstoneStaysUntilEveryReplicaHasCompactedPastIt() throws Exception {
+        compactRepeatedly(LEADER);
+        assertThat(records(LEADER)).contains("deleted-key").doesNotContain("deleted-value");
+
+        Await.until(
+                "the leader drops it",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
+        Await.until(
+                "the follower drops it",
+                () -> compact(LEADER) && compact(FOLLOWER) && !records(FOLLOWER).contains("deleted-key"));
+        assertThat(records(LEADER)).contains("kept-value");
+    }
+
+    @Test
+    void aReplicaThatWasOfflineGetsTheTombstonesThatExpiredMeanwhile() throws Exception {
+        cluster.stop(FOLLOWER);
+        produce("kept", null);
+        compactRepeatedly(LEADER);
+        assertThat(records(LEADER)).doesNotContain("kept-value");
+
+        cluster.start();
+        pauseCleaners();
+
+        Await.until(
+                "the tombstone applies",
+                () -> compact(FOLLOWER) && !records(FOLLOWER).contains("kept-value"));
     }
 
     @Test
@@ -120,15 +158,22 @@ class CompactedReplicasTest {
         producer.send(new ProducerRecord<>("t", key, value)).get();
     }
 
-    private boolean compact() throws Exception {
-        produce("filler", "filler");
-        await(() -> log(LEADER).highWatermark() == log(LEADER).logEndOffset());
-        log(LEADER).roll();
-        return cleaner().cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
+    /// Once more than a tombstone would need without other replicas.
+    private void compactRepeatedly(int broker) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            assertThat(compact(broker)).isTrue();
+        }
     }
 
-    private LogCleaner cleaner() {
-        return cluster.node(LEADER).logDirs().cleaner();
+    private boolean compact(int broker) throws Exception {
+        produce("filler", "filler");
+        await(() -> log(broker).highWatermark() == log(LEADER).logEndOffset());
+        log(broker).roll();
+        return cleaner(broker).cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
+    }
+
+    private LogCleaner cleaner(int broker) {
+        return cluster.node(broker).logDirs().cleaner();
     }
 
     private void corruptLast(int broker, String text) throws IOException {

@@ -65,6 +65,9 @@ public interface LogMetrics {
     /// A log was compacted.
     default void cleaned(TopicPartition partition, CleaningStats stats, long nanos) {}
 
+    /// How many expired tombstones and transaction markers the logs' last compactions kept for other replicas.
+    default void expiryDeferred(long records) {}
+
     /// A log could not be compacted.
     default void cleaningFailed(TopicPartition partition) {}
 

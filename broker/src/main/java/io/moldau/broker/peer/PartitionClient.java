@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /// Writes and reads partitions as a client does, for the node's own features: Produce, Fetch and ListOffsets, sent to
 /// the leader that the metadata names. Thread-safe.
@@ -44,6 +45,10 @@ public final class PartitionClient {
     /// For [#listOffsets]: the log start offset.
     public static final long EARLIEST = -2;
 
+    /// The ListOffsets timestamp for where a replica's last compaction ended. Only brokers send it. Apache Kafka and
+    /// releases up to 62373bb4 respond with `UNSUPPORTED_VERSION`.
+    public static final long COMPACTED = -20_000;
+
     /// Kafka's replica id for a consumer that inspects a log. It also gets every batch that compaction has emptied.
     public static final int DEBUGGING_REPLICA_ID = -2;
 
@@ -53,6 +58,7 @@ public final class PartitionClient {
     private static final short FETCH_VERSION = 17;
     private static final short LIST_OFFSETS_VERSION = 7;
     private static final int CONSUMER = -1;
+    private static final int NO_EPOCH = -1;
     private static final short ALL_REPLICAS = -1;
 
     /// @param offset -1 after an error, or if no record is at or after the time asked for
@@ -160,26 +166,45 @@ public final class PartitionClient {
                 .add(partition));
         CompletableFuture<Map<TopicPartition, ListedOffset>> all = CompletableFuture.completedFuture(new HashMap<>());
         for (var led : byLeader.entrySet()) {
-            all = all.thenCombine(listOffsets(led.getKey(), led.getValue(), timestampMs), (known, more) -> {
-                known.putAll(more);
-                return known;
-            });
+            all = all.thenCombine(
+                    listOffsets(led.getKey(), led.getValue(), timestampMs, CONSUMER, _ -> NO_EPOCH), (known, more) -> {
+                        known.putAll(more);
+                        return known;
+                    });
         }
         return all;
     }
 
+    /// How far the broker has compacted its replicas.
+    ///
+    /// @param leaderEpochs the partitions, each with the leader epoch that the broker must be in
+    public CompletableFuture<Map<TopicPartition, ListedOffset>> compactedUpTo(
+            int broker, Map<TopicPartition, Integer> leaderEpochs) {
+        return listOffsets(
+                broker,
+                leaderEpochs.keySet(),
+                COMPACTED,
+                DEBUGGING_REPLICA_ID,
+                partition -> leaderEpochs.getOrDefault(partition, NO_EPOCH));
+    }
+
     private CompletableFuture<Map<TopicPartition, ListedOffset>> listOffsets(
-            int leader, List<TopicPartition> partitions, long timestampMs) {
+            int broker,
+            Collection<TopicPartition> partitions,
+            long timestampMs,
+            int replicaId,
+            ToIntFunction<TopicPartition> leaderEpoch) {
         Map<String, ListOffsetsTopic> topics = new TreeMap<>();
         for (TopicPartition partition : partitions) {
             topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
                     .add(new ListOffsetsPartition()
                             .setPartitionIndex(partition.partition())
+                            .setCurrentLeaderEpoch(leaderEpoch.applyAsInt(partition))
                             .setTimestamp(timestampMs));
         }
-        var request = new ListOffsetsRequestData().setReplicaId(CONSUMER).setTopics(List.copyOf(topics.values()));
-        return send(leader, LIST_OFFSETS_VERSION, request, timeoutMs)
+        var request = new ListOffsetsRequestData().setReplicaId(replicaId).setTopics(List.copyOf(topics.values()));
+        return send(broker, LIST_OFFSETS_VERSION, request, timeoutMs)
                 .thenApply(PartitionClient::offsets)
                 .exceptionally(failure -> {
                     Map<TopicPartition, ListedOffset> failed = new HashMap<>();

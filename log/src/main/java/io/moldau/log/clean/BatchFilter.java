@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record stays if no later one has its key. A tombstone, and the marker of a transaction without records, stays for
 /// `delete.retention.ms` after the first compaction that could have dropped it; that time is written into the batch, in
-/// the place of its base timestamp (KIP-534). Offsets, sequence numbers and leader epochs stay as they are.
+/// the place of its base timestamp (KIP-534). After it they stay until the [Expiry] covers them. Offsets, sequence
+/// numbers and leader epochs stay as they are.
 ///
 /// A batch whose records cannot be read stays as it is. So do all tombstones behind it: it may hold values that they
 /// delete.
@@ -53,10 +54,12 @@ final class BatchFilter {
     private final Map<Long, LastBatch> lastBatches;
     private final long deleteRetentionMs;
     private final long nowMs;
+    private final Expiry expiry;
     private final RecordScanner reader;
     private final RecordKey keys = new RecordKey();
     private BitSet retained = new BitSet();
     private boolean behindUnreadable;
+    private long deferred;
 
     /// @param knownUpTo records at or behind this offset are not in `newest`, and all stay
     BatchFilter(
@@ -65,6 +68,7 @@ final class BatchFilter {
             Map<Long, LastBatch> lastBatches,
             long deleteRetentionMs,
             long nowMs,
+            Expiry expiry,
             RecordScanner reader) {
         this.reader = reader;
         this.newest = newest;
@@ -72,6 +76,12 @@ final class BatchFilter {
         this.lastBatches = lastBatches;
         this.deleteRetentionMs = deleteRetentionMs;
         this.nowMs = nowMs;
+        this.expiry = expiry;
+    }
+
+    /// How many tombstones and markers were kept after their delete horizon, because the [Expiry] does not cover them.
+    long deferred() {
+        return deferred;
     }
 
     /// @param aborted whether it holds records of an aborted transaction
@@ -119,7 +129,7 @@ final class BatchFilter {
             // compacted after they came.
             return false;
         }
-        return record.hasValue() || behindUnreadable || !horizonIsOver(batch);
+        return record.hasValue() || behindUnreadable || !expires(batch);
     }
 
     /// @param ofEmptyTransaction whether it ends a transaction of which no record is left
@@ -127,7 +137,7 @@ final class BatchFilter {
         if (!ofEmptyTransaction) {
             return KEEP;
         }
-        if (horizonIsOver(batch) || batch.recordCount() == 0) {
+        if (batch.recordCount() == 0 || expires(batch)) {
             return expiredMarker(batch, keepsHeader);
         }
         if (batch.hasDeleteHorizon()) {
@@ -152,6 +162,15 @@ final class BatchFilter {
         var header =
                 new BatchBuilder().baseOffset(batch.baseOffset()).partitionLeaderEpoch(batch.partitionLeaderEpoch());
         return new Outcome.Rewrite(emptied(header, batch, RecordBatch.NO_TIMESTAMP));
+    }
+
+    private boolean expires(RecordBatch batch) {
+        if (!horizonIsOver(batch)) {
+            return false;
+        }
+        boolean covered = expiry.covers(batch.lastOffset(), batch.baseTimestamp());
+        deferred += covered ? 0 : 1;
+        return covered;
     }
 
     private boolean horizonIsOver(RecordBatch batch) {

@@ -52,7 +52,9 @@ public final class Cleaning {
     public sealed interface Result {
 
         /// The log is compacted up to `upTo`; less than was asked for if there are too many keys for the memory.
-        record Done(long upTo, CleaningStats stats) implements Result {}
+        ///
+        /// @param deferred expired tombstones and markers that were kept for other replicas
+        record Done(long upTo, CleaningStats stats, long deferred) implements Result {}
 
         /// The log was cut or deleted meanwhile, or the pace ended it. What was finished by then counts.
         record Ended() implements Result {}
@@ -104,12 +106,13 @@ public final class Cleaning {
     /// @throws IOException if the log cannot be read, or the new files cannot be written; the log is as before, or
     ///     compacted in part
     /// @throws CorruptLogException if a batch is damaged
-    public Result run(long firstDirty, long upTo) throws IOException {
+    public Result run(long firstDirty, long upTo, Expiry expiry) throws IOException {
         long knownUpTo = noteKeys(firstDirty, upTo, false);
         if (ended) {
             return ENDED;
         }
-        var filter = new BatchFilter(newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, reader);
+        var filter = new BatchFilter(
+                newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, expiry, reader);
         var transactions = new CleanedTransactions(new AbortsByStart(view.segments()));
         for (var group : groups(knownUpTo)) {
             if (!rewrite(group, filter, transactions)) {
@@ -119,7 +122,8 @@ public final class Cleaning {
         return new Result.Done(
                 knownUpTo,
                 new CleaningStats(
-                        bytesRead, bytesWritten, bytesBefore, bytesAfter, newest.size(), newest.utilization()));
+                        bytesRead, bytesWritten, bytesBefore, bytesAfter, newest.size(), newest.utilization()),
+                filter.deferred());
     }
 
     // ---- keys

@@ -10,6 +10,8 @@ import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.Cleaning;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.clean.CleaningPolicy;
+import io.moldau.log.clean.Expiry;
+import io.moldau.log.clean.ExpiryGate;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,16 +54,24 @@ public final class LogCleaner {
 
     private record Choice(PartitionLog log, CleaningPolicy.Verdict verdict) {}
 
+    /// What a log's next compaction needs of its previous ones.
+    private static final class Expiring {
+        private final ExpiryGate gate = new ExpiryGate();
+        private long deferred;
+    }
+
     private final LogDirs dirs;
     private final Time time;
     private final LogMetrics metrics;
     private final Queue<Cleaning.Workspace> workspaces = new ConcurrentLinkedQueue<>();
 
-    // Both guarded by this.
+    // All three guarded by this.
     private final Set<TopicPartition> inProgress = new HashSet<>();
     private final Map<TopicPartition, Uncleanable> failures = new HashMap<>();
+    private final Map<PartitionLog, Expiring> expiring = new HashMap<>();
 
     private volatile BooleanSupplier paused = () -> false;
+    private volatile ToLongFunction<PartitionLog> otherReplicas = _ -> ExpiryGate.NO_OTHER_REPLICA;
 
     LogCleaner(LogDirs dirs, Time time, LogMetrics metrics) {
         this.dirs = dirs;
@@ -92,6 +103,13 @@ public final class LogCleaner {
     /// No compaction starts while the condition holds; those that have started go on.
     public void pauseWhile(BooleanSupplier condition) {
         paused = condition;
+    }
+
+    /// Keeps tombstones and transaction markers until the other replicas no longer need them.
+    ///
+    /// @param compactedUpTo by all other replicas of a log: -1 if unknown, [Long#MAX_VALUE] if there are none
+    public void waitForReplicas(ToLongFunction<PartitionLog> compactedUpTo) {
+        otherReplicas = compactedUpTo;
     }
 
     /// Whether segments of any log are being replaced.
@@ -135,6 +153,9 @@ public final class LogCleaner {
         }
         long nowMs = time.milliseconds();
         failures.keySet().removeIf(partition -> dirs.get(partition) == null);
+        expiring.keySet()
+                .removeIf(log ->
+                        dirs.get(log.topicPartition()) != log || !log.config().compact());
         Choice best = null;
         double dirtiest = 0;
         for (var log : dirs.logs()) {
@@ -159,6 +180,8 @@ public final class LogCleaner {
             inProgress.add(best.log().topicPartition());
         }
         metrics.cleanerLooked(dirtiest, nowMs);
+        metrics.expiryDeferred(
+                expiring.values().stream().mapToLong(it -> it.deferred).sum());
         tellUncleanable();
         return best;
     }
@@ -263,8 +286,9 @@ public final class LogCleaner {
                         topic.segmentIndexBytes(),
                         topic.indexIntervalBytes());
                 var reader = new BatchReader(log.recordMemory().decompression());
-                var result = new Cleaning(log, view, settings, reader, config, workspace, pace, time.milliseconds())
-                        .run(from, upTo);
+                long nowMs = time.milliseconds();
+                var result = new Cleaning(log, view, settings, reader, config, workspace, pace, nowMs)
+                        .run(from, upTo, expiry(log, view, nowMs));
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;
                     case Cleaning.Result.Done done -> {
@@ -286,7 +310,16 @@ public final class LogCleaner {
         }
     }
 
+    private synchronized Expiry expiry(PartitionLog log, SegmentSet view, long nowMs) {
+        return expiring(log).gate.next(view.cleanedUpTo(), otherReplicas.applyAsLong(log), nowMs);
+    }
+
+    private Expiring expiring(PartitionLog log) {
+        return expiring.computeIfAbsent(log, _ -> new Expiring());
+    }
+
     private synchronized void succeeded(PartitionLog log, Cleaning.Result.Done done, long nanos) {
+        expiring(log).deferred = done.deferred();
         if (failures.remove(log.topicPartition()) != null) {
             LOG.info("Compaction has resumed partition={}", log.topicPartition());
             tellUncleanable();

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.data;
 
+import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -151,6 +152,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     private TimestampAndOffset find(
             short version, ListOffsetsRequestData request, ListOffsetsPartition asked, TopicPartition name) {
         long timestamp = asked.timestamp();
+        if (timestamp == PartitionClient.COMPACTED && request.replicaId() != CONSUMER) {
+            return compactedUpTo(partitions.online(name), asked.currentLeaderEpoch());
+        }
         if (timestamp < 0 && version < lowestVersion(timestamp)) {
             throw new ApiException(
                     Errors.UNSUPPORTED_VERSION, "timestamp " + timestamp + " is not supported in version " + version);
@@ -197,6 +201,16 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
             throw notAvailable(version, name);
         }
         return NOT_FOUND;
+    }
+
+    /// Followers serve this too. The leader epoch shows that both replicas' offsets are of the same history.
+    private static TimestampAndOffset compactedUpTo(Partition partition, int leaderEpoch) {
+        if (leaderEpoch != partition.leaderEpoch()) {
+            throw new ApiException(
+                    leaderEpoch < partition.leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+        }
+        return new TimestampAndOffset(
+                UNKNOWN, Math.max(partition.log().cleanedUpTo(), partition.logStartOffset()), leaderEpoch);
     }
 
     private static ApiException notAvailable(short version, TopicPartition partition) {

@@ -18,6 +18,7 @@ final class Cleaners implements AutoCloseable {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LogCleaner cleaner;
+    private final Runnable refreshReplicas;
     private final Supplier<CleanerSettings> settings;
     private final Time time;
     private final BackgroundTasks tasks;
@@ -27,9 +28,18 @@ final class Cleaners implements AutoCloseable {
     private boolean ended;
     private long freeAtNanos;
     private double rate;
+    private long refreshedNanos;
 
-    Cleaners(LogCleaner cleaner, Supplier<CleanerSettings> settings, Time time, BackgroundTasks tasks) {
+    /// @param refreshReplicas requests how far other replicas have compacted, without waiting
+    Cleaners(
+            LogCleaner cleaner,
+            Runnable refreshReplicas,
+            Supplier<CleanerSettings> settings,
+            Time time,
+            BackgroundTasks tasks) {
         this.cleaner = cleaner;
+        this.refreshReplicas = refreshReplicas;
+        this.refreshedNanos = time.nanoseconds();
         this.settings = settings;
         this.time = time;
         this.tasks = tasks;
@@ -57,9 +67,21 @@ final class Cleaners implements AutoCloseable {
         if (retires(index, now)) {
             return Task.DONE;
         }
+        if (isRefreshDue(now)) {
+            refreshReplicas.run();
+        }
         return cleaner.cleanNext(now.config(), bytes -> pace.pause(reserve(bytes)))
                 ? 0
                 : TimeUnit.MILLISECONDS.toNanos(now.backoffMs());
+    }
+
+    private synchronized boolean isRefreshDue(CleanerSettings now) {
+        long nowNanos = time.nanoseconds();
+        boolean due = nowNanos - refreshedNanos >= TimeUnit.MILLISECONDS.toNanos(now.backoffMs());
+        if (due) {
+            refreshedNanos = nowNanos;
+        }
+        return due;
     }
 
     /// The last one ends first when there are too many.

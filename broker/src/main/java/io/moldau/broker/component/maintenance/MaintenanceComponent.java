@@ -17,11 +17,16 @@ public record MaintenanceComponent(NodeContext node, LogDirs logs) implements Co
 
     @Override
     public void start() {
+        int timeoutMs = node.config().get(NetworkKeys.REQUEST_TIMEOUT_MS);
+        var points = new CompactionPoints(
+                node.nodeId(), logs, node::image, node.partitionClient("compaction", timeoutMs)::compactedUpTo);
+        logs.cleaner().waitForReplicas(points::ofOtherReplicas);
         var cleaners = node.closings()
                 .opened(
                         "log cleaner",
                         new Cleaners(
                                 logs.cleaner(),
+                                points::refresh,
                                 () -> node.settings()
                                         .cleaner(node.resolver(), node.image().configs()),
                                 node.time(),

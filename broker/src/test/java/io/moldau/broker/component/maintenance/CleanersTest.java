@@ -71,7 +71,8 @@ class CleanersTest {
         log = dirs.getOrCreate(PARTITION, COMPACT);
         write(2);
         FaultHandler handler = (where, fault) -> faults.add(fault);
-        threads = new Cleaners(dirs.cleaner(), () -> settings, time, new NodeThreads(closings, 1, time, handler));
+        threads = new Cleaners(
+                dirs.cleaner(), () -> {}, () -> settings, time, new NodeThreads(closings, 1, time, handler));
     }
 
     @AfterEach

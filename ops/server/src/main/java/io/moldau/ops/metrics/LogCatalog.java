@@ -191,6 +191,10 @@ final class LogCatalog {
             "directory");
     static final MetricDefinition UNCLEANABLE_BYTES = gauge(
             "kafka_log_logcleanermanager_uncleanable_bytes", "Bytes of logs that cannot be compacted.", "directory");
+    static final MetricDefinition DEFERRED_TOMBSTONES = gauge(
+            "moldau_log_cleaner_deferred_tombstones",
+            "Tombstones and transaction markers that were kept after `delete.retention.ms`, because another replica"
+                    + " has not compacted that far. It keeps growing while a replica is offline or does not compact.");
     static final MetricDefinition RECOPY_PERCENT = gauge(
             "kafka_log_logcleaner_cleaner_recopy_percent",
             "Size of the last compaction's output in percent of its input.");
@@ -214,6 +218,7 @@ final class LogCatalog {
             MAX_DIRTY_PERCENT,
             UNCLEANABLE,
             UNCLEANABLE_BYTES,
+            DEFERRED_TOMBSTONES,
             RECOPY_PERCENT,
             MAX_CLEAN_TIME,
             KEYS_UTILIZATION,

@@ -35,6 +35,7 @@ final class LogRecorder implements LogMetrics, MetricSource {
     private volatile int damaged;
     private volatile int hopeless;
     private volatile double dirtiest;
+    private volatile long deferred;
     private volatile double lookedSeconds;
     private volatile Last last = new Last(0, 0, 0);
 
@@ -139,6 +140,11 @@ final class LogRecorder implements LogMetrics, MetricSource {
     }
 
     @Override
+    public void expiryDeferred(long records) {
+        deferred = records;
+    }
+
+    @Override
     public void uncleanable(Path directory, int logs, long bytes) {
         uncleanable.put(directory, new Uncleanable(logs, bytes));
     }
@@ -173,6 +179,7 @@ final class LogRecorder implements LogMetrics, MetricSource {
             into.add(LogCatalog.UNCLEANABLE, logs.logs(), directory.toString());
             into.add(LogCatalog.UNCLEANABLE_BYTES, logs.bytes(), directory.toString());
         });
+        into.add(LogCatalog.DEFERRED_TOMBSTONES, deferred);
         into.add(LogCatalog.RECOPY_PERCENT, 100 * last.recopied());
         into.add(LogCatalog.MAX_CLEAN_TIME, last.seconds());
         into.add(LogCatalog.KEYS_UTILIZATION, 100 * last.keys());

@@ -1,0 +1,13 @@
+package io.moldau.log.clean;
+
+/// The tombstones and transaction markers that a compaction may drop: those below an offset whose delete horizon had
+/// passed at a given time.
+public record Expiry(long belowOffset, long atMs) {
+
+    /// Drops none.
+    public static final Expiry NONE = new Expiry(-1, -1);
+
+    boolean covers(long offset, long deleteHorizonMs) {
+        return offset < belowOffset && deleteHorizonMs <= atMs;
+    }
+}
