@@ -131,6 +131,35 @@ class CompactedReplicasTest {
     }
 
     @Test
+    void aRepairDoesNotRestoreAbortedRecordsThatWereCompactedAway() throws Exception {
+        abort("kept", "aborted-value");
+        produce("after", "after-value");
+        // The second compaction drops the entry of the transaction index.
+        compactRepeatedly(LEADER);
+        assertThat(log(LEADER).abortedTransactions(0, Long.MAX_VALUE)).isEmpty();
+
+        repair(LEADER, "last-value");
+
+        assertThat(records(LEADER)).contains("last-value").doesNotContain("aborted-value");
+        compactRepeatedly(LEADER);
+        assertThat(records(LEADER)).contains("kept-value");
+    }
+
+    @Test
+    void aRepairRestoresAbortedRecordsThatAreIndexedAndThoseOfAnOpenTransaction() throws Exception {
+        abort("kept", "aborted-value");
+        try (var open = transactional()) {
+            open.send(new ProducerRecord<>("t", "open", "open-value")).get();
+            produce("after", "after-value");
+            corruptLast(LEADER, "aborted-value");
+
+            repair(LEADER, "open-value");
+
+            assertThat(records(LEADER)).contains("aborted-value", "open-value");
+        }
+    }
+
+    @Test
     void aConsumerQuotaOnlyDelaysTheRepair() throws Exception {
         for (int i = 0; i < 8; i++) {
             produce("large-" + i, "x".repeat(400_000));
@@ -156,6 +185,35 @@ class CompactedReplicasTest {
 
     private void produce(String key, @Nullable String value) throws Exception {
         producer.send(new ProducerRecord<>("t", key, value)).get();
+    }
+
+    private KafkaProducer<String, String> transactional() {
+        var transactional = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "tx"),
+                new StringSerializer(),
+                new StringSerializer());
+        transactional.initTransactions();
+        transactional.beginTransaction();
+        return transactional;
+    }
+
+    private void abort(String key, String value) throws Exception {
+        try (var aborting = transactional()) {
+            aborting.send(new ProducerRecord<>("t", key, value)).get();
+            aborting.abortTransaction();
+            // Otherwise the aborted batch's header stays, as the last one of its producer.
+            aborting.beginTransaction();
+            aborting.send(new ProducerRecord<>("t", "committed", "committed")).get();
+            aborting.commitTransaction();
+        }
+        await(() -> log(LEADER).view().lastStableOffset(log(LEADER).highWatermark())
+                == log(LEADER).logEndOffset());
+    }
+
+    private void repair(int broker, String text) throws Exception {
+        corruptLast(broker, text);
+        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(broker))).isPositive();
+        await(() -> log(broker).damages().isEmpty() && !cleaner(broker).isAtWork());
     }
 
     /// Once more than a tombstone would need without other replicas.

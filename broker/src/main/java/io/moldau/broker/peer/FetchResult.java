@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.wire.message.FetchResponseData;
 import io.moldau.wire.protocol.BufferRecords;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -63,13 +64,21 @@ public final class FetchResult implements AutoCloseable {
     public boolean isPending(long offset) {
         return response != null
                 && !batches.hasRemaining()
-                && response.as(FetchResponseData.class)
-                                .responses()
-                                .getFirst()
-                                .partitions()
-                                .getFirst()
-                                .highWatermark()
-                        > offset;
+                && partition(response).highWatermark() > offset;
+    }
+
+    /// Empty unless the fetch was `read_committed`.
+    public List<FetchResponseData.AbortedTransaction> abortedTransactions() {
+        var aborted = response == null ? null : partition(response).abortedTransactions();
+        return aborted == null ? List.of() : aborted;
+    }
+
+    private static FetchResponseData.PartitionData partition(PeerResponse response) {
+        return response.as(FetchResponseData.class)
+                .responses()
+                .getFirst()
+                .partitions()
+                .getFirst();
     }
 
     /// -1 after an error.

@@ -59,6 +59,8 @@ public final class PartitionClient {
     private static final short LIST_OFFSETS_VERSION = 7;
     private static final int CONSUMER = -1;
     private static final int NO_EPOCH = -1;
+    private static final byte READ_UNCOMMITTED = 0;
+    private static final byte READ_COMMITTED = 1;
     private static final short ALL_REPLICAS = -1;
 
     /// @param offset -1 after an error, or if no record is at or after the time asked for
@@ -116,7 +118,8 @@ public final class PartitionClient {
                         offset,
                         maxBytes,
                         waitMs,
-                        CONSUMER);
+                        CONSUMER,
+                        READ_UNCOMMITTED);
     }
 
     /// The same from any replica (KIP-392), and with the empty batches that a repair needs.
@@ -127,13 +130,26 @@ public final class PartitionClient {
     /// @param waitMs for the offset to be committed there
     public CompletableFuture<FetchResult> fetchFrom(
             int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs) {
-        return fetchFrom(broker, partition, offset, maxBytes, waitMs, DEBUGGING_REPLICA_ID);
+        return fetchFrom(broker, partition, offset, maxBytes, waitMs, DEBUGGING_REPLICA_ID, READ_UNCOMMITTED);
+    }
+
+    /// The same below the last stable offset, with the aborted transactions, and without waiting.
+    public CompletableFuture<FetchResult> fetchStableFrom(
+            int broker, TopicIdPartition partition, long offset, int maxBytes) {
+        return fetchFrom(broker, partition, offset, maxBytes, 0, DEBUGGING_REPLICA_ID, READ_COMMITTED);
     }
 
     private CompletableFuture<FetchResult> fetchFrom(
-            int broker, TopicIdPartition partition, long offset, int maxBytes, int waitMs, int replicaId) {
+            int broker,
+            TopicIdPartition partition,
+            long offset,
+            int maxBytes,
+            int waitMs,
+            int replicaId,
+            byte isolation) {
         var request = new FetchRequestData()
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(replicaId))
+                .setIsolationLevel(isolation)
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(waitMs > 0 ? 1 : 0)
                 .setMaxBytes(maxBytes)

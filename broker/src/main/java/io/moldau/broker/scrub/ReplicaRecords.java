@@ -4,15 +4,18 @@ import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentedLog;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,12 +91,12 @@ public final class ReplicaRecords implements SoundRecords {
 
     private @Nullable ByteBuffer fetch(SegmentedLog log, int broker, long offset, long upTo) {
         var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
-        FetchResult fetched;
-        int attempts = 0;
-        do {
-            // The broker delays the next request until the quota allows it.
-            fetched = FetchResult.await(client.fetchFrom(broker, partition, offset, MOST_BYTES, WAIT_MS), timeoutMs);
-        } while (fetched.error().error() == Errors.THROTTLING_QUOTA_EXCEEDED && ++attempts < THROTTLED_ATTEMPTS);
+        FetchResult fetched = await(() -> client.fetchStableFrom(broker, partition, offset, MOST_BYTES));
+        if (!fetched.error().isFailure() && !fetched.batches().hasRemaining()) {
+            // Nothing from the last stable offset on has been compacted, so the local transaction index is complete.
+            fetched.close();
+            fetched = await(() -> client.fetchFrom(broker, partition, offset, MOST_BYTES, WAIT_MS));
+        }
         lent = fetched;
         if (fetched.error().isFailure()) {
             LOG.info(
@@ -102,6 +105,10 @@ public final class ReplicaRecords implements SoundRecords {
                     fetched.error());
         }
         ByteBuffer batches = fetched.logStartOffset() > offset ? null : wholeBatches(fetched.batches(), offset, upTo);
+        if (batches != null && !fetched.abortedTransactions().isEmpty()) {
+            batches = AbortedBatches.emptyUnlessIndexed(
+                    batches, fetched.abortedTransactions(), batch -> isIndexedAsAborted(log, batch));
+        }
         if (batches != null && batches.remaining() > MOST_BYTES) {
             return batches;
         }
@@ -110,6 +117,22 @@ public final class ReplicaRecords implements SoundRecords {
                 : ByteBuffer.allocate(batches.remaining()).put(batches).flip();
         release();
         return copy;
+    }
+
+    private FetchResult await(Supplier<CompletableFuture<FetchResult>> fetch) {
+        FetchResult fetched;
+        int attempts = 0;
+        do {
+            // The broker delays the next request until the quota allows it.
+            fetched = FetchResult.await(fetch.get(), timeoutMs);
+        } while (fetched.error().error() == Errors.THROTTLING_QUOTA_EXCEEDED && ++attempts < THROTTLED_ATTEMPTS);
+        return fetched;
+    }
+
+    private static boolean isIndexedAsAborted(SegmentedLog log, RecordBatch batch) {
+        return log instanceof PartitionLog local
+                && local.abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
+                        .anyMatch(it -> it.producerId() == batch.producerId());
     }
 
     /// The whole batches that fit between the two offsets; null if the bytes say nothing of what is there.
