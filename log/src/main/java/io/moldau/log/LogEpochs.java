@@ -57,6 +57,11 @@ final class LogEpochs {
         change(history.truncateFromStart(startOffset));
     }
 
+    /// Batches that compaction had removed are back, and can show that epochs began earlier.
+    void include(LeaderEpochHistory shown, long logStartOffset) {
+        change(history.withEarlierStarts(shown.truncateFromStart(logStartOffset)));
+    }
+
     void clear() {
         change(LeaderEpochHistory.EMPTY);
     }

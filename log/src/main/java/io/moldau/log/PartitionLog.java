@@ -594,6 +594,13 @@ public final class PartitionLog implements ScrubbedLog {
         return replacement().replace(seen.truncations(), old, cleaned);
     }
 
+    /// As [#replace(SegmentSet, List, LogSegment)] for a repair.
+    ///
+    /// @param restored the leader epochs of the batches from another replica, which may have compacted less
+    public boolean replaceRepaired(SegmentSet seen, LogSegment old, LogSegment repaired, LeaderEpochHistory restored) {
+        return replacement().replace(seen.truncations(), List.of(old), repaired, restored);
+    }
+
     @Override
     public boolean hasChangedSince(SegmentSet seen) {
         return replacement().hasChangedSince(seen.truncations());

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.log.PartitionLog.Vacated;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.scrub.ReadGuard;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -129,6 +130,11 @@ final class SegmentReplacement {
     ///
     /// @return false if the log has been cut, shortened or deleted since, so that the result is worthless
     boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned) {
+        return replace(seenTruncations, old, cleaned, LeaderEpochHistory.EMPTY);
+    }
+
+    /// @param restored the leader epochs of batches that came from another replica
+    boolean replace(int seenTruncations, List<LogSegment> old, LogSegment cleaned, LeaderEpochHistory restored) {
         var place = home.place();
         try {
             content.lock();
@@ -143,6 +149,9 @@ final class SegmentReplacement {
                     home.beforeReplacement();
                 });
                 exchangeFiles(old, cleaned);
+                if (!restored.isEmpty()) {
+                    epochs.include(restored, state.view().localLogStartOffset());
+                }
                 var after = new ArrayList<>(List.of(state.segments()));
                 after.subList(first, first + old.size()).clear();
                 after.add(first, cleaned);

@@ -104,7 +104,8 @@ public final class LogScrubber {
                 log.roll();
             }
             compactAgainFrom(log, damage);
-            switch (new Mending(log, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
+            switch (new Mending(log, log::replaceRepaired, log.config().indexIntervalBytes(), source, pace)
+                    .mend(damage)) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     dirs.cleaner().retryNow(log.topicPartition());

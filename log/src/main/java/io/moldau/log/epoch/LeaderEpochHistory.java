@@ -2,8 +2,10 @@ package io.moldau.log.epoch;
 
 import io.moldau.common.OffsetAndEpoch;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Where each leader epoch began in one partition's log (KIP-101). Immutable; epochs and start offsets both rise
 /// strictly.
@@ -70,6 +72,14 @@ public final class LeaderEpochHistory {
         newEpochs[kept] = epoch;
         newStarts[kept] = startOffset;
         return new LeaderEpochHistory(newEpochs, newStarts);
+    }
+
+    /// The epochs of both histories of one log, each with the earlier of its starts.
+    public LeaderEpochHistory withEarlierStarts(LeaderEpochHistory other) {
+        var merged = of(Stream.concat(entries().stream(), other.entries().stream())
+                .sorted(Comparator.comparingInt(Entry::epoch).thenComparingLong(Entry::startOffset))
+                .toList());
+        return merged.entries().equals(entries()) ? this : merged;
     }
 
     /// The history of a log that ends at `endOffset`.

@@ -1,6 +1,7 @@
 package io.moldau.log.scrub;
 
 import io.moldau.log.clean.CleaningPace;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
 import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.LogSegment;
@@ -11,7 +12,6 @@ import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /// Writes a damaged segment anew: what is sound of it, and for the rest what another replica has. The new segment takes
 /// the old one's place in one step, so that a crash at any time leaves one of them; indexes are made again with it.
@@ -28,18 +28,27 @@ public final class Mending {
         LATER
     }
 
+    /// Puts the repaired segment in the place of the corrupt one, as [SegmentedLog#replace] does.
+    @FunctionalInterface
+    public interface Swap {
+        boolean replace(SegmentSet seen, LogSegment old, LogSegment repaired, LeaderEpochHistory restored);
+    }
+
     private static final int CHUNK = 256 << 10;
     private static final long NOT_FETCHED = -1;
 
     private final SegmentedLog log;
+    private final Swap swap;
     private final int indexIntervalBytes;
     private final SoundRecords source;
     private final CleaningPace pace;
     private final ByteBuffer checking = ByteBuffer.allocateDirect(CHUNK);
     private final ByteBuffer copy = ByteBuffer.allocateDirect(CHUNK);
+    private LeaderEpochHistory restored = LeaderEpochHistory.EMPTY;
 
-    public Mending(SegmentedLog log, int indexIntervalBytes, SoundRecords source, CleaningPace pace) {
+    public Mending(SegmentedLog log, Swap swap, int indexIntervalBytes, SoundRecords source, CleaningPace pace) {
         this.log = log;
+        this.swap = swap;
         this.indexIntervalBytes = indexIntervalBytes;
         this.source = source;
         this.pace = pace;
@@ -77,7 +86,7 @@ public final class Mending {
                 }
                 mended.becomeInactive();
                 mended.force();
-                used = log.replace(view, List.of(segment), mended);
+                used = swap.replace(view, segment, mended, restored);
                 return used ? Outcome.MENDED : Outcome.LATER;
             }
             return outcome;
@@ -187,6 +196,9 @@ public final class Mending {
                     return NOT_FETCHED;
                 }
                 repaired.index(batch, position, indexIntervalBytes);
+                if (batch.partitionLeaderEpoch() >= 0) {
+                    restored = restored.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
+                }
                 position += batch.sizeInBytes();
                 next = batch.nextOffset();
             }

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 @StagesFaults
 class MendingTest {
@@ -111,6 +114,36 @@ class MendingTest {
         }
         assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
         assertThat(damaged.refused()).isEmpty();
+    }
+
+    @Test
+    void aRestoredFirstBatchOfAnEpochMovesTheEpochsStart() throws IOException {
+        var damaged = new DamagedLog(new Random(1), LogConfig.DEFAULTS.toBuilder());
+        for (long offset = 0; offset < 3; offset++) {
+            var batch = new BatchBuilder()
+                    .baseOffset(offset)
+                    .partitionLeaderEpoch(offset == 0 ? 0 : 1)
+                    .append(damaged.time.milliseconds(), new byte[1], new byte[1])
+                    .build();
+            damaged.written.put(offset, batch);
+            // The leader had compacted offset 1 away when this replica copied its log.
+            if (offset != 1) {
+                assertThat(damaged.log().appendAsFollower(batch.duplicate(), 1)).isPositive();
+            }
+        }
+        damaged.log().roll();
+        damaged.storage.flipBit(
+                SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG),
+                damaged.log().view().sizeInBytes() * 8L - 1);
+        var scrubber = damaged.fixture.dirs().scrubber();
+        assertThat(scrubber.scrubNext(pace, 0)).isTrue();
+
+        assertThat(scrubber.mendNext(replica(damaged), pace)).isTrue();
+
+        assertThat(scrubber.scrubNext(pace, 0)).isTrue();
+        assertThat(damaged.log().damages()).isEmpty();
+        damaged.storage.killProcess();
+        assertThat(damaged.fixture.reopen().leaderEpochs().startOffsetOf(1)).isEqualTo(1);
     }
 
     @Seeds(count = 30)
