@@ -160,6 +160,22 @@ class TieredStorageTest {
     }
 
     @Test
+    void anUploadThatFindsACorruptBatchHasItRepaired() throws Exception {
+        start(3, List.of(1, 2));
+        write(1);
+        try (var file = new RandomAccessFile(
+                directory.resolve("node-1/orders-0/00000000000000000000.log").toFile(), "rw")) {
+            file.seek(125_000);
+            file.writeLong(-1);
+        }
+
+        write(5);
+
+        await("local deletion", () -> offset(OffsetSpec.earliestLocal()) > 30);
+        assertReplay();
+    }
+
+    @Test
     void aCorruptChunkLeavesItsNeighboursReadable() throws Exception {
         start(1, List.of(1));
         alter(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), "segment.bytes", "4000000");

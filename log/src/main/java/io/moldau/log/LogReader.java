@@ -34,6 +34,7 @@ final class LogReader {
     private final LogEpochs epochs;
     private final ReadGuard guard;
     private final LogEnvironment environment;
+    private final RepeatedReads repeats = new RepeatedReads();
 
     LogReader(LogHome home, LogContent content, LogEpochs epochs, ReadGuard guard, LogEnvironment environment) {
         this.home = home;
@@ -52,7 +53,9 @@ final class LogReader {
     /// @param atLeastOneBatch whether the first batch is returned whole even if it is larger than `maxBytes`;
     ///     else nothing is returned then
     /// @param skipsEmpty whether batches without records are left out at the beginning, unless they reach the end
-    ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch, boolean skipsEmpty) {
+    /// @param verify whether the batches are checked even if this process wrote or checked them lately
+    ReadOutcome read(
+            long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch, boolean skipsEmpty, boolean verify) {
         while (true) {
             var current = content.opened();
             var view = current.view();
@@ -65,7 +68,9 @@ final class LogReader {
             }
             home.checkOnline();
             try {
-                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty);
+                boolean distrusts =
+                        verify || repeats.isRepeat(offset, environment.time().nanoseconds());
+                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty, distrusts);
                 if (slice != null) {
                     return new ReadOutcome.Slice(slice);
                 }
@@ -93,7 +98,13 @@ final class LogReader {
     }
 
     private @Nullable LogSlice slice(
-            LogState current, long from, int maxBytes, long bound, boolean atLeastOneBatch, boolean skipsEmpty)
+            LogState current,
+            long from,
+            int maxBytes,
+            long bound,
+            boolean atLeastOneBatch,
+            boolean skipsEmpty,
+            boolean verify)
             throws IOException {
         long offset = from;
         int checkedBytes = maxBytes;
@@ -119,7 +130,7 @@ final class LogReader {
                 var header = segment.headers(scratch);
                 int start = segment.positionOf(offset, size, header);
                 int end = size;
-                if (start < 0 || !isChecked(segment, header, start, offset, checkedBytes, size)) {
+                if (verify || start < 0 || !isChecked(segment, header, start, offset, checkedBytes, size)) {
                     var admission = admit(current, i, offset, checkedBytes);
                     if (admission == null) {
                         continue;

@@ -299,12 +299,20 @@ public final class PartitionLog implements ScrubbedLog {
     /// @param atLeastOneBatch whether the first batch is returned whole even if it is larger than `maxBytes`;
     ///     else nothing is returned then
     public ReadOutcome read(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
-        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false);
+        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, false, false);
     }
 
     /// As [#read], but skips the empty batches that compaction left at the offset, unless they reach `upToOffset`.
     public ReadOutcome readSkippingEmpty(long offset, int maxBytes, long upToOffset, boolean atLeastOneBatch) {
-        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, true);
+        return reader.read(offset, maxBytes, upToOffset, atLeastOneBatch, true, false);
+    }
+
+    /// As [#read] to the end of the log, but also verifies what this process wrote or checked lately. Corrupt batches
+    /// are then listed by [#damages], and repaired.
+    ///
+    /// @throws ApiException if the first batch is corrupt
+    public ReadOutcome readVerified(long offset, int maxBytes) {
+        return reader.read(offset, maxBytes, Long.MAX_VALUE, true, false, true);
     }
 
     /// How far the batches show that a leader epoch reached; less than `end` if a gap lies before that ([EpochEnds]).

@@ -50,7 +50,7 @@ final class ChunkScan {
                     || batchBase < nextOffset
                     || batchEnd <= batchBase
                     || batchEnd > endOffset) {
-                throw corrupt(nextOffset, "has an invalid header");
+                throw new CorruptBatchException(nextOffset, "has an invalid header");
             }
             if (position > chunkStart && position - chunkStart + batchBytes > chunkBytes) {
                 chunks.add(finish(chunkStart, position, firstOffset, nextOffset, maxTimestamp));
@@ -80,7 +80,7 @@ final class ChunkScan {
 
     private void readHeader(long position, long offset) throws IOException {
         if (size - position < RecordBatch.HEADER_SIZE) {
-            throw corrupt(offset, "is incomplete");
+            throw new CorruptBatchException(offset, "is incomplete");
         }
         header.clear();
         while (header.hasRemaining()) {
@@ -103,7 +103,7 @@ final class ChunkScan {
             left -= length;
         }
         if ((int) batchCrc.getValue() != header.getInt(RecordBatch.CRC_OFFSET)) {
-            throw corrupt(offset, "has a wrong checksum");
+            throw new CorruptBatchException(offset, "has a wrong checksum");
         }
     }
 
@@ -115,9 +115,5 @@ final class ChunkScan {
             windowEnd += window.flip().limit();
         }
         return (int) Math.min(wanted, window.remaining());
-    }
-
-    private static IOException corrupt(long offset, String what) {
-        return new IOException("the batch at offset " + offset + " " + what);
     }
 }

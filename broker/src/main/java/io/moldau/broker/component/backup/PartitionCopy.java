@@ -31,6 +31,8 @@ final class PartitionCopy {
     private static final short FETCH_VERSION = 17;
     private static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_EMPTY_FETCHES = 120;
+    private static final int MAX_CORRUPT_FETCHES = 15;
+    private static final long CORRUPT_RETRY_MS = 1_000;
     private static final int PAGE_PIECES = 32;
 
     /// A compacted chain may exceed twice its log by this much before it is copied again.
@@ -48,6 +50,7 @@ final class PartitionCopy {
     private int lastEpoch;
     private boolean continues;
     private int emptyFetches;
+    private int corruptFetches;
 
     /// @param compacted whether compaction is paused for this copy
     PartitionCopy(
@@ -132,10 +135,11 @@ final class PartitionCopy {
         // A copy on the connection's thread, so that the frame is released even if the node is stopping.
         return context.links()
                 .send(target.leader(), FETCH_VERSION, request, BackupContext.TIMEOUT_MS)
-                .thenApply(response -> {
+                .thenCompose(response -> {
                     try (response) {
                         take(response.as(FetchResponseData.class));
-                        return true;
+                        // The leader verifies an offset that is fetched again later, and repairs it.
+                        return corruptFetches > 0 ? context.steps().pause(CORRUPT_RETRY_MS) : Steps.MORE;
                     }
                 });
     }
@@ -163,14 +167,21 @@ final class PartitionCopy {
         long before = position;
         // A fetch that had to wait may be empty without having compared the epochs.
         ByteBuffer records = fetched.records() instanceof BufferRecords it ? it.buffer() : ByteBuffer.allocate(0);
-        if (records.hasRemaining() || position >= cut.getEndOffset()) {
+        boolean fetchedAny = records.hasRemaining();
+        if (fetchedAny || position >= cut.getEndOffset()) {
             chain.setLeaderEpoch(cut.getLeaderEpoch());
         }
         var batches = new RecordBatches(records);
-        while (position < cut.getEndOffset() && batches.tryNext() == RecordBatches.Step.BATCH) {
+        while (position < cut.getEndOffset()
+                && batches.tryNext() == RecordBatches.Step.BATCH
+                && batches.batch().isCrcValid()) {
             if (!add(batches.batch())) {
                 return;
             }
+        }
+        corruptFetches = position == before && position < cut.getEndOffset() && fetchedAny ? corruptFetches + 1 : 0;
+        if (corruptFetches > MAX_CORRUPT_FETCHES) {
+            throw failed("the batch there is corrupt");
         }
         emptyFetches = position == before ? emptyFetches + 1 : 0;
         if (emptyFetches > MAX_EMPTY_FETCHES) {

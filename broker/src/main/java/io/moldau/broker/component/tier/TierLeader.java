@@ -4,6 +4,10 @@ import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.component.tier.TierManifest.Piece;
 import io.moldau.broker.config.TierSettings;
 import io.moldau.broker.replica.Partition;
+import io.moldau.common.ApiException;
+import io.moldau.log.LogSlice;
+import io.moldau.log.ReadOutcome;
+import io.moldau.log.piece.CorruptBatchException;
 import io.moldau.log.piece.PieceIndex;
 import io.moldau.log.piece.Pieces;
 import io.moldau.log.piece.SegmentPiece;
@@ -145,6 +149,17 @@ final class TierLeader {
         return true;
     }
 
+    /// The log repairs only the corruption that it has found itself.
+    private void startRepair(long offset) {
+        try {
+            if (partition.log().readVerified(offset, CHUNK_BYTES) instanceof ReadOutcome.Slice(LogSlice slice)) {
+                slice.release();
+            }
+        } catch (ApiException found) {
+            LOG.debug("An upload waits for a repair partition={}", partition.topicPartition(), found);
+        }
+    }
+
     private boolean advance(TierSettings settings, TierPointer tier, SegmentSet log, MetadataImage image, long nowMs)
             throws StoreException, IOException {
         long from = tier.hasRecords() ? tier.endOffset() : Math.max(tier.startOffset(), log.localLogStartOffset());
@@ -171,7 +186,15 @@ final class TierLeader {
             // Checksums would keep a processor for whole time slices. The upload yields it to requests, unless it has
             // fallen behind.
             Runnable beforeRead = index + 1 == last ? node.tasks()::yieldProcessor : () -> {};
-            SegmentPiece piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
+            SegmentPiece piece;
+            try {
+                piece = SegmentPiece.of(log, index, from, CHUNK_BYTES, () -> producersAtEnd(tier), beforeRead);
+            } catch (StoreException e) {
+                if (e.getCause() instanceof CorruptBatchException corrupt) {
+                    startRepair(Math.max(from, corrupt.offset()));
+                }
+                throw e;
+            }
             String name = freshName(tier, image);
             quota.charge(piece.index().size());
             Pieces.put(tiers.objects(), tiers.prefix(partition) + name, piece.records(), piece.index());

@@ -10,14 +10,10 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.LogSlice;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.ReadOutcome;
 import io.moldau.log.append.AppendOrigin;
-import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.producer.TransactionTerms;
-import io.moldau.log.scrub.LogScrub;
 import io.moldau.wire.protocol.HeapRecords;
-import io.moldau.wire.record.RecordBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -53,41 +49,14 @@ public final class PartitionCoordinatorLog implements CoordinatorLog {
             throw new ApiException(
                     Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead " + id + " in epoch " + leaderEpoch);
         }
-        return switch (partition.log().read(offset, maxBytes, Long.MAX_VALUE, true)) {
-            case ReadOutcome.Slice(LogSlice slice) -> verified(partition.log(), copy(slice));
+        // No client checks a coordinator's records.
+        return switch (partition.log().readVerified(offset, maxBytes)) {
+            case ReadOutcome.Slice(LogSlice slice) -> copy(slice);
             case ReadOutcome.OutOfRange(long start, long end) ->
                 throw new ApiException(
                         Errors.OFFSET_OUT_OF_RANGE,
                         "offset " + offset + " of " + id + " is outside its log from " + start + " to " + end);
         };
-    }
-
-    /// The log does not verify what this process wrote, and no client checks a coordinator's records.
-    private static ByteBuffer verified(PartitionLog log, ByteBuffer bytes) {
-        if (isIntact(bytes, log.logEndOffset())) {
-            return bytes;
-        }
-        try {
-            // What it finds is repaired from another replica.
-            new LogScrub(CleaningPace.UNBOUNDED).scrub(log);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        throw new ApiException(Errors.CORRUPT_MESSAGE, "a batch in '" + log.directory() + "' is corrupt");
-    }
-
-    /// The bytes may end inside a batch, but not inside the first. No checksum covers the offsets.
-    private static boolean isIntact(ByteBuffer bytes, long logEndOffset) {
-        var batches = new RecordBatches(bytes.duplicate());
-        long next = -1;
-        while (batches.tryNext() == RecordBatches.Step.BATCH) {
-            var batch = batches.batch();
-            if (!batch.isCrcValid() || batch.baseOffset() < next || batch.nextOffset() > logEndOffset) {
-                return false;
-            }
-            next = batch.nextOffset();
-        }
-        return next >= 0 || !bytes.hasRemaining();
     }
 
     private static ByteBuffer copy(LogSlice slice) {

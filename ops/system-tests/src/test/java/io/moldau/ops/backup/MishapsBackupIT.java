@@ -13,6 +13,7 @@ import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -85,6 +86,21 @@ class MishapsBackupIT {
         Files.move(store(), away);
         cluster("create", "--full").succeeded();
         offline("verify").succeeded();
+    }
+
+    @Test
+    @RunsIn(Part.BACKUP)
+    void aBackupThatFindsACorruptBatchMakesTheLeaderVerifyIt() throws Exception {
+        for (int i = 1; i <= 4; i++) {
+            produce("large", LARGE + i);
+        }
+        try (var file = new RandomAccessFile(segment("original", "large").toFile(), "rw")) {
+            file.seek(3L * LARGE + LARGE / 2);
+            file.writeLong(-1);
+        }
+
+        // No other replica exists, so the leader ends up refusing the batch.
+        assertThat(cluster("create").output()).contains("large-0", "at offset 3", "CORRUPT_MESSAGE");
     }
 
     @Test
