@@ -26,17 +26,7 @@ public sealed interface PartitionRead {
     record OutOfRange(long logStartOffset, long logEndOffset) implements PartitionRead {}
 
     /// The follower's log parts from ours: the last epoch it has ended here at that offset.
-    ///
-    /// @param confirmedEnd if the follower must also truncate records that this log has or had: where those end.
-    ///     Else -1
-    record Diverging(int epoch, long endOffset, long confirmedEnd, long highWatermark, long logStartOffset)
-            implements PartitionRead {
-
-        /// With nothing confirmed after `endOffset`.
-        public Diverging(int epoch, long endOffset, long highWatermark, long logStartOffset) {
-            this(epoch, endOffset, -1, highWatermark, logStartOffset);
-        }
-    }
+    record Diverging(int epoch, long endOffset, long highWatermark, long logStartOffset) implements PartitionRead {}
 
     /// Nothing from here: the reader is nearer to another replica (KIP-392).
     record Elsewhere(int replicaId, long highWatermark, long lastStableOffset, long logStartOffset)

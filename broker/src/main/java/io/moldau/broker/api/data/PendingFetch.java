@@ -539,9 +539,7 @@ final class PendingFetch implements Runnable {
                 countOut(entry.partition, it.records().sizeInBytes());
             }
             case PartitionRead.Diverging it -> {
-                // The last stable offset has no other use in this response, and earlier releases ignore it.
                 data.setHighWatermark(it.highWatermark())
-                        .setLastStableOffset(it.confirmedEnd())
                         .setLogStartOffset(it.logStartOffset())
                         .setDivergingEpoch(
                                 new EpochEndOffset().setEpoch(it.epoch()).setEndOffset(it.endOffset()));
