@@ -115,7 +115,8 @@ public final class KeptRecords implements TruncationGuard {
                                                 ? " and " + (copies.size() - 1) + " more such folders"
                                                 : "")
                                         + ". Read the segment files with 'moldau log dump', produce again what you need, then remove the folder."
-                                        + " In a compacted topic the leader may only have compacted them away: do not produce a value that a newer one has replaced."),
+                                        + " In a compacted topic the leader may only have compacted them away: do not produce a value that a newer one has replaced."
+                                        + " After an unclean election, replicas of such a topic can differ for these keys until each is written or deleted again."),
                         () -> hazards.clear(Hazard.COMMITTED_RECORDS_AT_RISK, COPIES));
     }
 }
