@@ -4,19 +4,24 @@ import static io.moldau.broker.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.log.PartitionLog;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -72,13 +77,82 @@ class DamagedReplicaTest {
                 var it = new TopicPartition("t", partition);
                 await(() -> isWhole(cluster, it));
             }
-            assertThat(setAside()).hasSize(PARTITIONS);
+            await(() -> cluster.node(DAMAGED).logDirs().corruptLogs().pending().isEmpty());
+            assertThat(setAside())
+                    .hasSize(PARTITIONS)
+                    .allMatch(it -> it.toString().contains(".damaged"));
 
             var alone = Objects.requireNonNull(cluster.node(DAMAGED).logDirs().get(new TopicPartition("alone", 0)));
             await(() -> alone.refusal() != null);
             assertThat(alone.refusal()).contains("alone-0", "Restore the file");
             assertThat(records("alone-0")).hasSize(100);
         }
+    }
+
+    @Test
+    void aNewReplicaGetsPastABatchThatWasCorruptedAfterTheLeaderWroteIt() throws Exception {
+        var partition = new TopicPartition("alone", 0);
+        try (TestCluster cluster = TestCluster.combined(data, 3).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var producer = producer(cluster)) {
+            admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(DAMAGED, 1)))))
+                    .all()
+                    .get();
+            // More than the tail cache holds.
+            produce(producer, "alone", 10_000);
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.seek(100);
+                file.writeLong(-1);
+            }
+
+            admin.alterPartitionReassignments(Map.of(
+                            new org.apache.kafka.common.TopicPartition("alone", 0),
+                            Optional.of(new NewPartitionReassignment(List.of(DAMAGED, 1, 3)))))
+                    .all()
+                    .get();
+
+            await(() -> cluster.node(3).logDirs().get(partition) instanceof PartitionLog log
+                    && log.logEndOffset() == 10_000);
+        }
+    }
+
+    @Test
+    void aCorruptLogIsKeptIfTheSourceOfItsCopyIsLost() throws Exception {
+        var partition = new TopicPartition("alone", 0);
+        TestCluster cluster = TestCluster.combined(data, 3);
+        try (cluster) {
+            cluster.start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                    var producer = producer(cluster)) {
+                var topic = new NewTopic("alone", Map.of(0, List.of(1, DAMAGED)))
+                        .configs(Map.of("unclean.leader.election.enable", "true"));
+                admin.createTopics(List.of(topic)).all().get();
+                produce(producer, "alone", 30);
+            }
+            await(() -> Objects.requireNonNull(cluster.node(DAMAGED).logDirs().get(partition))
+                            .highWatermark()
+                    == 30);
+            // The state after a crash just as the copy began, and the source never returns.
+            cluster.node(DAMAGED).logDirs().setAsideCorrupt(partition, 0);
+            cluster.stop(DAMAGED);
+            cluster.stop(1);
+            cluster.begin(DAMAGED).awaitReady(Duration.ofSeconds(90));
+
+            await(() -> cluster.hazards(DAMAGED).count(Hazard.STRAY_LOGS) == 1);
+
+            assertThat(cluster.node(DAMAGED).logDirs().corruptLogs().pending()).isEmpty();
+            assertThat(setAside())
+                    .singleElement()
+                    .satisfies(kept ->
+                            assertThat(kept.resolve("00000000000000000000.log")).isNotEmptyFile());
+        }
+    }
+
+    private static KafkaProducer<byte[], byte[]> producer(TestCluster cluster) {
+        return new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new ByteArraySerializer(),
+                new ByteArraySerializer());
     }
 
     @Test

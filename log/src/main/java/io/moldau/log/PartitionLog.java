@@ -488,6 +488,11 @@ public final class PartitionLog implements ScrubbedLog {
         return content.highWatermark();
     }
 
+    /// The same without opening the files, so also of a log that cannot be opened. It can be lower after a crash.
+    public long lastKnownHighWatermark() {
+        return content.highWatermark();
+    }
+
     /// Takes note of the high watermark: for the checkpoint file, and because nothing at or behind it may be
     /// deleted.
     public void setHighWatermark(long offset) {

@@ -1,11 +1,16 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.CorruptLog;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +28,9 @@ public final class LogRenewal {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
 
+    /// A deleted topic can come back from the trash, and metadata from a backup.
+    private static final long UNKNOWN_PARTITION_WAIT_MS = TimeUnit.DAYS.toMillis(7);
+
     /// What there is to do for a replica without a usable log.
     enum Step {
         /// Nobody else is known to have all records: a person has to restore the files.
@@ -35,8 +43,7 @@ public final class LogRenewal {
 
         /// @param active whether a broker may lead
         static Step of(PartitionRegistration partition, int localId, IntPredicate active) {
-            boolean othersHaveAll = partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
-            if (!othersHaveAll) {
+            if (!othersHaveAll(partition, localId, active)) {
                 return KEEP;
             }
             if (!partition.directory(localId).equals(PartitionRegistration.LOST)
@@ -48,18 +55,38 @@ public final class LogRenewal {
         }
     }
 
+    /// Whether another replica is running, and none is known to be complete. The partial copy may then be the longest
+    /// log, and no other is elected over it. A source that is only stopped stays in the ISR or the ELR.
+    static boolean isSourceIncomplete(PartitionRegistration partition, int localId, IntPredicate active) {
+        return !partition.hasLeader()
+                && partition.isr().isEmpty()
+                && partition.elr().isEmpty()
+                && partition.replicas().stream().anyMatch(id -> id != localId && active.test(id));
+    }
+
+    private static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
+        return partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
+    }
+
     private final LogDirs logs;
     private final PartitionRegistry partitions;
     private final DirectoryAssignments assignments;
     private final RecoveryGate gate;
+    private final Time time;
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> copying = ConcurrentHashMap.newKeySet();
 
-    public LogRenewal(LogDirs logs, PartitionRegistry partitions, DirectoryAssignments assignments, RecoveryGate gate) {
+    public LogRenewal(
+            LogDirs logs,
+            PartitionRegistry partitions,
+            DirectoryAssignments assignments,
+            RecoveryGate gate,
+            Time time) {
         this.logs = logs;
         this.partitions = partitions;
         this.assignments = assignments;
         this.gate = gate;
+        this.time = time;
     }
 
     /// Goes one step on with each such replica.
@@ -70,12 +97,50 @@ public final class LogRenewal {
             }
         }
         for (TopicPartition partition : copying) {
-            if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
+            PartitionRegistration registration = partitions.registration(partition);
+            if (registration != null
+                    && isSourceIncomplete(
+                            registration,
+                            partitions.localId(),
+                            partitions.image().cluster()::isActive)) {
+                LOG.warn("No complete replica is left to copy a corrupt log from partition={}", partition);
+            } else if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
                 continue;
+            } else {
+                LOG.info("A replica with a corrupt log has been copied again partition={}", partition);
             }
             copying.remove(partition);
-            LOG.info("A replica with a corrupt log has been copied again partition={}", partition);
             assignments.found(partition);
+        }
+        for (CorruptLog corrupt : logs.corruptLogs().pending()) {
+            try {
+                decide(corrupt);
+            } catch (ApiException | StorageException e) {
+                LOG.debug("The new log cannot be read either partition={}", corrupt.partition(), e);
+            }
+        }
+    }
+
+    /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
+    private void decide(CorruptLog corrupt) {
+        PartitionRegistration registration = partitions.registration(corrupt.partition());
+        int localId = partitions.localId();
+        if (registration == null) {
+            if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
+                logs.corruptLogs().keep(corrupt);
+            }
+        } else if (registration.isr().contains(localId) && registration.leaderEpoch() >= corrupt.leaderEpoch()) {
+            if (partitions.get(corrupt.partition()) instanceof HostedPartition.Online(Partition replica)) {
+                if (corrupt.isContainedIn(replica.log())) {
+                    logs.corruptLogs().release(corrupt);
+                } else {
+                    logs.corruptLogs().keep(corrupt);
+                }
+            }
+        } else if (othersHaveAll(registration, localId, partitions.image().cluster()::isActive)
+                && (logs.corruptLogs().isSpaceNeeded(corrupt)
+                        || !registration.replicas().contains(localId))) {
+            logs.corruptLogs().release(corrupt);
         }
     }
 
@@ -115,7 +180,8 @@ public final class LogRenewal {
     /// On the metadata loader's thread, so that nothing changes meanwhile.
     private boolean beginAgain(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        if (logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
+        PartitionRegistration registration = partitions.registration(partition);
+        if (registration == null || logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
             return false;
         }
         LOG.warn(
@@ -124,7 +190,7 @@ public final class LogRenewal {
                 String.valueOf(log.refusal()));
         assignments.lostLog(partition);
         partitions.forget(partition);
-        logs.setAsideDamaged(partition);
+        logs.setAsideCorrupt(partition, registration.leaderEpoch());
         copying.add(partition);
         return true;
     }

@@ -31,8 +31,8 @@ public final class StrayReport {
     }
 
     private static String text(Path directory, List<String> names) {
-        return "Logs that the metadata does not assign to this broker, or that were in two of its directories, are"
-                + " kept in " + directory + ": "
+        return "Logs that the metadata does not assign to this broker, that were in two of its directories, or that are"
+                + " corrupt and were not copied again in full, are kept in " + directory + ": "
                 + String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
                 + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "")
                 + ". They may hold the only copy of acknowledged records, and Moldau never deletes them. Inspect them"

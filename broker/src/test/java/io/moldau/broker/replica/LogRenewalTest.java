@@ -16,7 +16,16 @@ class LogRenewalTest {
 
     /// Of broker 1, one of three replicas.
     private static Step step(int leader, List<Integer> isr, List<Integer> elr, Uuid directory, Integer... active) {
-        var partition = new PartitionRegistration(
+        return Step.of(partition(leader, isr, elr, directory), 1, Set.of(active)::contains);
+    }
+
+    private static boolean isSourceIncomplete(int leader, List<Integer> isr, List<Integer> elr, Integer... active) {
+        return LogRenewal.isSourceIncomplete(
+                partition(leader, isr, elr, PartitionRegistration.LOST), 1, Set.of(active)::contains);
+    }
+
+    private static PartitionRegistration partition(int leader, List<Integer> isr, List<Integer> elr, Uuid directory) {
+        return new PartitionRegistration(
                 List.of(1, 2, 3),
                 List.of(directory, DIRECTORY, DIRECTORY),
                 isr,
@@ -28,7 +37,15 @@ class LogRenewalTest {
                 LeaderRecoveryState.RECOVERED,
                 4,
                 9);
-        return Step.of(partition, 1, Set.of(active)::contains);
+    }
+
+    @Test
+    void aPartialCopyMayLeadOnlyAfterItsSourceHasReturnedIncomplete() {
+        assertThat(isSourceIncomplete(-1, List.of(), List.of(), 1, 2)).isTrue();
+        assertThat(isSourceIncomplete(-1, List.of(), List.of(), 1)).isFalse();
+        assertThat(isSourceIncomplete(-1, List.of(), List.of(2), 1, 3)).isFalse();
+        assertThat(isSourceIncomplete(-1, List.of(2), List.of(), 1, 3)).isFalse();
+        assertThat(isSourceIncomplete(2, List.of(2), List.of(), 1, 2)).isFalse();
     }
 
     @Test

@@ -176,7 +176,7 @@ final class LogDirectory implements LogJournal {
         Map<TopicPartition, Long> logStarts = Map.of();
         Map<TopicPartition, Long> highWatermarks = Map.of();
         for (var name : storage.list(path)) {
-            if (name.endsWith(DELETE_SUFFIX) || DAMAGED.matcher(name).matches()) {
+            if (name.endsWith(DELETE_SUFFIX) || DAMAGED.matcher(name).matches() || CorruptLog.isName(name)) {
                 leftovers.add(path.resolve(name));
                 continue;
             }
@@ -642,7 +642,10 @@ final class LogDirectory implements LogJournal {
 
     /// Copies of corrupt logs and of truncated records have the same suffix, and reports of their own.
     static boolean isStray(String name) {
-        return name.endsWith(STRAY_SUFFIX) && !DAMAGED.matcher(name).matches() && !TruncatedCopies.isCopy(name);
+        return name.endsWith(STRAY_SUFFIX)
+                && !DAMAGED.matcher(name).matches()
+                && !CorruptLog.isName(name)
+                && !TruncatedCopies.isCopy(name);
     }
 
     static boolean isDamagedCopyOf(Path path, TopicPartition partition) {
@@ -661,7 +664,7 @@ final class LogDirectory implements LogJournal {
         return named(partition, id, ending);
     }
 
-    private static String named(TopicPartition partition, String id, String ending) {
+    static String named(TopicPartition partition, String id, String ending) {
         var suffix = "-" + partition.partition() + "." + id + ending;
         var topic = partition.topic();
         return topic.substring(0, Math.min(topic.length(), 255 - suffix.length())) + suffix;

@@ -79,6 +79,7 @@ public final class LogDirs implements AutoCloseable {
     private final Set<TopicIdPartition> missingFolders = new LinkedHashSet<>();
     private final LogDirMoves moves;
     private final StrayFolders strayFolders;
+    private final CorruptLogs corruptLogs;
     private final LogTrash trash;
     /// Where partitions are to be that are not here yet (KIP-113).
     private final Map<TopicPartition, Path> preferred;
@@ -96,6 +97,7 @@ public final class LogDirs implements AutoCloseable {
                 new LogRecovery(Map.of(), 1, RecoveryRunner.onThreads(), environment.time(), environment.metrics());
         this.runMarks = new RunMarks(storage, List.of());
         this.strayFolders = new StrayFolders(storage, environment.time());
+        this.corruptLogs = new CorruptLogs(storage, config.random(), strayFolders, this::deleteLater);
         this.moves = new LogDirMoves(new Directories(), environment);
         this.trash = new LogTrash(new Directories(), environment, UNCONFIGURED, logs);
         this.preferred = Collections.synchronizedMap(new LinkedHashMap<>() {
@@ -254,8 +256,19 @@ public final class LogDirs implements AutoCloseable {
             }
         });
         for (var path : directory.takeLeftToDelete()) {
-            doomed.add(new DoomedDirectory(path, directory, LogDirectory.deleteAtMs(path, nowMs)));
+            if (CorruptLog.parse(path) instanceof CorruptLog corrupt) {
+                corruptLogs.add(corrupt, directory);
+            } else {
+                deleteLater(path, directory);
+            }
         }
+    }
+
+    private void deleteLater(Path path, LogDirectory directory) {
+        doomed.add(new DoomedDirectory(
+                path,
+                directory,
+                LogDirectory.deleteAtMs(path, environment.time().milliseconds())));
     }
 
     /// A directory that missed a run of the broker has the outdated log, whatever their order in the settings.
@@ -567,15 +580,29 @@ public final class LogDirs implements AutoCloseable {
     /// Forgets a partition whose log cannot be opened. Its files are kept under another name, for a person to look at,
     /// until room is needed, a week has gone or it happens again.
     public void setAsideDamaged(TopicPartition partition) {
+        if (setAsideCorrupt(partition, -1) instanceof CorruptLog corrupt) {
+            corruptLogs.release(corrupt);
+        }
+    }
+
+    /// The logs that [#setAsideCorrupt] has set aside, also in earlier runs.
+    public CorruptLogs corruptLogs() {
+        return corruptLogs;
+    }
+
+    /// Forgets a partition whose log cannot be opened, and keeps its files until they are released.
+    ///
+    /// @return null if it has no files in a directory that is online
+    public @Nullable CorruptLog setAsideCorrupt(TopicPartition partition, int leaderEpoch) {
         var log = logs.remove(partition);
         if (log == null) {
-            return;
+            return null;
         }
         moves.cancel(partition);
         var directory = directoryAt(log.logDir());
         if (!directory.isOnline()) {
             log.abandon();
-            return;
+            return null;
         }
         long nowMs = environment.time().milliseconds();
         for (var earlier : List.copyOf(doomed)) {
@@ -583,10 +610,14 @@ public final class LogDirs implements AutoCloseable {
                 doomed.add(new DoomedDirectory(earlier.path(), earlier.owner(), nowMs));
             }
         }
-        var kept = log.renameForDeletion(LogDirectory.damagedName(partition, nowMs));
-        if (kept != null) {
-            doomed.add(new DoomedDirectory(kept, directory, LogDirectory.deleteAtMs(kept, nowMs)));
+        long highWatermark = log.lastKnownHighWatermark();
+        var kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
+        if (kept == null) {
+            return null;
         }
+        var corrupt = new CorruptLog(kept, partition, nowMs, leaderEpoch, highWatermark);
+        corruptLogs.add(corrupt, directory);
+        return corrupt;
     }
 
     private LogDirectory directoryAt(Path path) {

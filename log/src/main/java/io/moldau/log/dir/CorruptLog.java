@@ -1,0 +1,53 @@
+package io.moldau.log.dir;
+
+import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The folder of a log that could not be opened, while its replica is copied again. If the source of that copy is lost,
+/// the folder may hold the only copy of records. Its name has all of these fields, so they survive a restart and need
+/// no space on a full disk.
+///
+/// @param leaderEpoch of the partition when the log was set aside
+/// @param highWatermark of the log at that time
+public record CorruptLog(Path path, TopicPartition partition, long setAsideMs, int leaderEpoch, long highWatermark) {
+
+    private static final Pattern NAME =
+            Pattern.compile("(.+)-(\\d{1,9})\\.corrupt([0-9a-f]{16})([0-9a-f]{8})([0-9a-f]{16})-stray");
+
+    /// Whether the new log has every record that was committed in this one, or has deleted it by retention. Records of
+    /// a later epoch at these offsets are other records.
+    public boolean isContainedIn(PartitionLog log) {
+        return log.view().localLogStartOffset() >= highWatermark
+                || (log.logEndOffset() >= highWatermark && log.epochForOffset(highWatermark - 1) <= leaderEpoch);
+    }
+
+    static String name(TopicPartition partition, long nowMs, int leaderEpoch, long highWatermark) {
+        var hex = HexFormat.of();
+        return LogDirectory.named(
+                partition,
+                "corrupt" + hex.toHexDigits(nowMs) + hex.toHexDigits(leaderEpoch) + hex.toHexDigits(highWatermark),
+                "-stray");
+    }
+
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /// Null for any other folder. A topic name that was shortened to fit yields a partition that does not exist, and
+    /// the folder is then kept.
+    static @Nullable CorruptLog parse(Path path) {
+        var name = NAME.matcher(String.valueOf(path.getFileName()));
+        return name.matches()
+                ? new CorruptLog(
+                        path,
+                        new TopicPartition(name.group(1), Integer.parseInt(name.group(2))),
+                        HexFormat.fromHexDigitsToLong(name.group(3)),
+                        HexFormat.fromHexDigits(name.group(4)),
+                        HexFormat.fromHexDigitsToLong(name.group(5)))
+                : null;
+    }
+}

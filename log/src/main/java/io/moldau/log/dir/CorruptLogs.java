@@ -1,0 +1,92 @@
+package io.moldau.log.dir;
+
+import io.moldau.common.Uuid;
+import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.LogStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's [CorruptLog] folders. None is deleted until the broker, which knows the other replicas, releases it.
+/// Thread-safe.
+public final class CorruptLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptLogs.class);
+
+    private final LogStorage storage;
+    private final RandomGenerator random;
+    private final StrayFolders strays;
+    private final BiConsumer<Path, LogDirectory> deleteLater;
+    private final Map<CorruptLog, LogDirectory> pending = new ConcurrentHashMap<>();
+
+    CorruptLogs(
+            LogStorage storage,
+            RandomGenerator random,
+            StrayFolders strays,
+            BiConsumer<Path, LogDirectory> deleteLater) {
+        this.storage = storage;
+        this.random = random;
+        this.strays = strays;
+        this.deleteLater = deleteLater;
+    }
+
+    void add(CorruptLog log, LogDirectory directory) {
+        pending.put(log, directory);
+    }
+
+    /// Those that are neither released nor kept yet.
+    public List<CorruptLog> pending() {
+        return pending.keySet().stream()
+                .sorted(Comparator.comparing(CorruptLog::path))
+                .toList();
+    }
+
+    /// Whether its log directory is short of space.
+    public boolean isSpaceNeeded(CorruptLog log) {
+        LogDirectory directory = pending.get(log);
+        return directory != null && directory.space().level() != SpaceLevel.AMPLE;
+    }
+
+    /// Its records exist elsewhere: it is deleted a week after it was set aside, or when space is short.
+    public void release(CorruptLog log) {
+        rename(log, LogDirectory.damagedName(log.partition(), log.setAsideMs()), deleteLater);
+    }
+
+    /// It becomes a stray log, which only an operator deletes.
+    public void keep(CorruptLog log) {
+        rename(log, LogDirectory.strayName(log.partition(), Uuid.random(random)), (path, directory) -> {
+            LOG.error(
+                    "A corrupt log may hold the only copy of committed records, and is kept partition={}"
+                            + " highWatermark={} path={}",
+                    log.partition(),
+                    log.highWatermark(),
+                    path);
+            strays.added(directory.path());
+        });
+    }
+
+    /// No fsync is needed: a rename that a crash undoes is decided again.
+    private synchronized void rename(CorruptLog log, String name, BiConsumer<Path, LogDirectory> then) {
+        LogDirectory directory = pending.get(log);
+        if (directory == null) {
+            return;
+        }
+        try {
+            if (directory.isOnline() && storage.exists(log.path())) {
+                Path target = log.path().resolveSibling(name);
+                storage.rename(log.path(), target);
+                then.accept(target, directory);
+            }
+            pending.remove(log);
+        } catch (IOException e) {
+            LOG.warn("Renaming a corrupt log failed and will be retried path={} cause={}", log.path(), e.toString());
+        }
+    }
+}
