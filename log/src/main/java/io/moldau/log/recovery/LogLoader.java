@@ -532,19 +532,15 @@ public final class LogLoader {
     }
 
     /// Where in the segment checking must begin: at the batch that holds the first offset not known to be sound.
+    ///
+    /// It is found from the last sound offset, because headers and index entries after that one may be torn.
     private int soundPosition(LogSegment segment) throws IOException {
-        int position = segment.positionOf(checkFrom(), segment.sizeInBytes(), scratch);
-        if (position >= 0) {
-            return position;
-        }
-        // All whole batches end before it: check what follows the last of them, or all if that is not where it
-        // ends.
         var header = new BatchHeader(segment.file(), scratch);
-        int at = segment.lastIndexedPosition();
-        while (header.moveTo(at, segment.sizeInBytes())) {
-            at = header.nextPosition();
+        int position = segment.positionOf(checkFrom() - 1, segment.sizeInBytes(), header);
+        if (position < 0) {
+            return 0;
         }
-        return offsetAt(segment, at) == checkFrom() ? at : 0;
+        return header.lastOffset() < checkFrom() ? header.nextPosition() : position;
     }
 
     /// The offset a batch at this position would follow on.

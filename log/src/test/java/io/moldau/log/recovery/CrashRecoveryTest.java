@@ -108,6 +108,43 @@ class CrashRecoveryTest {
         assertThat(storage.bytesRead() - before).isLessThan(storage.size(SEGMENT) / 10);
     }
 
+    /// Writes that were not fsynced reach the disk in any order, so later batches and their index entries may survive.
+    ///
+    /// @param lostBytes only the base offset, which no checksum covers, or the whole header
+    @ParameterizedTest
+    @ValueSource(ints = {Long.BYTES, RecordBatch.HEADER_SIZE})
+    void truncatesAtATornHeaderRightAfterTheRecoveryPoint(int lostBytes) throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(3));
+        fixture.append(fixture.batch(3));
+        fixture.log().flush();
+        int fsynced = (int) storage.size(SEGMENT);
+        for (int i = 0; i < 100; i++) {
+            fixture.append(fixture.batch(3));
+        }
+        fixture.dirs().runMaintenance(time.milliseconds() + 10_000);
+        fixture.log().roll();
+        Path index = DIRECTORY.resolve("topic-0/00000000000000000000.index");
+        Path timeIndex = DIRECTORY.resolve("topic-0/00000000000000000000.timeindex");
+        byte[] entries = storage.readAll(index);
+        byte[] times = storage.readAll(timeIndex);
+        int lastIndexed = ByteBuffer.wrap(entries).getInt(entries.length - Integer.BYTES);
+        byte[] torn = storage.readAll(SEGMENT);
+        Arrays.fill(torn, fsynced, fsynced + lostBytes, (byte) 0);
+        Arrays.fill(torn, lastIndexed, torn.length, (byte) 0);
+        storage.cutPower(Unforced.LOST);
+        storage.overwrite(SEGMENT, torn);
+        storage.overwrite(index, entries);
+        storage.overwrite(timeIndex, times);
+
+        var log = fixture.reopen();
+
+        assertThat(log.logEndOffset()).isEqualTo(6);
+        assertThat(storage.size(SEGMENT)).isEqualTo(fsynced);
+        fixture.append(fixture.batch(3));
+        assertThat(LogFixture.records(log)).hasSize(9);
+    }
+
     @Test
     void zerosOfATornTimeIndexAreNoEntry() throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
