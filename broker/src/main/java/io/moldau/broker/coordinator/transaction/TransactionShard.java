@@ -820,7 +820,9 @@ public final class TransactionShard implements CoordinatorShard {
                         nowMs,
                         out.schedule(timeout, config.abortRetryIntervalMs()));
             } else if (state.status() == TransactionStatus.ONGOING) {
-                out.schedule(timeoutOf(id, state), Math.max(0, state.startMs() + state.timeoutMs() - nowMs));
+                // The start is by the previous coordinator's clock, which may be ahead of this one.
+                long elapsedMs = Math.max(0, nowMs - state.startMs());
+                out.schedule(timeoutOf(id, state), Math.max(0, state.timeoutMs() - elapsedMs));
             }
         });
         return out.build();

@@ -559,6 +559,18 @@ class TransactionShardTest {
     }
 
     @Test
+    void aCoordinatorWhoseClockIsBehindWaitsNoLongerThanTheTimeout() {
+        it.init();
+        it.add(A0);
+        it.shell().advance(-10L * TIMEOUT_MS);
+        it.shell().restart(true);
+        it.shell().advance(TIMEOUT_MS - 1);
+        assertThat(it.state().status()).isEqualTo(ONGOING);
+        it.shell().advance(1);
+        assertThat(it.state().status()).isEqualTo(PREPARE_ABORT);
+    }
+
+    @Test
     void aRetryIsFencedByACoordinatorThatDoesNotRememberTheFirstTry() {
         it.given(stateOf(EMPTY, 5, 0));
         it.init(7, 5);
