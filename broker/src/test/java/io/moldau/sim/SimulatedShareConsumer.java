@@ -120,8 +120,21 @@ final class SimulatedShareConsumer extends SimulatedClient {
         return registration == null ? -1 : registration.leader();
     }
 
+    /// A calm member stays with a broker for as long as it gets records there. A fetch from an idle broker waits 200
+    /// ms, and one of those for each small segment would make a backlog outlast the time that recovery is given.
+    private int nextBroker() {
+        if (calm) {
+            for (var session : sessions.entrySet()) {
+                if (!session.getValue().held.isEmpty()) {
+                    return session.getKey();
+                }
+            }
+        }
+        return assigned.isEmpty() ? -1 : leader(assigned.get(random().nextInt(assigned.size())));
+    }
+
     private void fetch() {
-        int broker = assigned.isEmpty() ? -1 : leader(assigned.get(random().nextInt(assigned.size())));
+        int broker = nextBroker();
         if (broker < 0) {
             refreshMetadata();
             later(200, "share fetch", this::fetch);
