@@ -36,9 +36,9 @@ final class LogHome {
     // Only to say to the journal who is speaking.
     private final PartitionLog log;
     private final TopicPartition topicPartition;
-    private final Uuid topicId;
     private final LogStorage storage;
     private final LogFlush flush;
+    private volatile Uuid topicId;
     private volatile Place place;
     private volatile boolean hasDirectory;
     private volatile boolean unsaved;
@@ -183,6 +183,15 @@ final class LogHome {
             makeDirectory();
         }
         unsaved = true;
+    }
+
+    /// Gives a log that has no topic id this one. Durable on return.
+    void assignTopicId(Uuid id) throws IOException {
+        topicId = id;
+        unsaved = true;
+        place.journal().beforeFirstChange(log);
+        settle(Long.MAX_VALUE);
+        makeDirectory();
     }
 
     private void makeDirectory() throws IOException {

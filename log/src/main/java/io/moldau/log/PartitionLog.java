@@ -173,6 +173,20 @@ public final class PartitionLog implements ScrubbedLog {
         }
     }
 
+    /// Gives a log that was found without a topic id that of its partition. Waits for the disk.
+    public void assignTopicId(Uuid topicId) {
+        content.lock();
+        try {
+            // First, so that files that are refused stay as they are.
+            content.ensureOpen();
+            home.assignTopicId(topicId);
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            content.unlock();
+        }
+    }
+
     /// The log's offsets. Opens the files only if a crash left them in doubt.
     public LogView view() {
         return content.view();

@@ -254,7 +254,7 @@ final class LogDirJournal {
     // ---- notes
 
     synchronized void dirty(TopicPartition partition, Uuid topicId) throws IOException {
-        logs.computeIfAbsent(partition, p -> new RememberedLog(topicId)).dirty = true;
+        logs.computeIfAbsent(partition, p -> new RememberedLog(topicId)).changes(topicId);
         append(frame(DIRTY, out -> {
             write(out, partition);
             write(out, topicId);
@@ -747,7 +747,7 @@ final class LogDirJournal {
                     var partition = partition(in);
                     var topicId = new Uuid(in.getLong(), in.getLong());
                     var log = logs.computeIfAbsent(partition, p -> new RememberedLog(topicId));
-                    log.dirty = true;
+                    log.changes(topicId);
                 }
                 case TRUNCATED -> change(in, (log, offset) -> log.truncated(offset));
                 case LOG_START ->

@@ -264,6 +264,17 @@ public final class LogDirs implements AutoCloseable {
         }
     }
 
+    /// The trash and repairs know a log by its topic id. A full disk must not take the partition offline for that, and
+    /// a corrupt log is handled as any other.
+    private static void assignTopicId(PartitionLog log, Uuid topicId) {
+        try {
+            log.assignTopicId(topicId);
+            LOG.info("Assigned a topic id to a log that had none partition={}", log.topicPartition());
+        } catch (ApiException e) {
+            LOG.warn("Cannot store a log's topic id partition={} reason={}", log.topicPartition(), e.getMessage());
+        }
+    }
+
     private void deleteLater(Path path, LogDirectory directory) {
         doomed.add(new DoomedDirectory(
                 path,
@@ -417,6 +428,9 @@ public final class LogDirs implements AutoCloseable {
                     || partition.topicId().equals(Uuid.ZERO)) {
                 existing.checkOnline();
                 existing.updateConfig(logConfig);
+                if (existing.topicId().equals(Uuid.ZERO) && !partition.topicId().equals(Uuid.ZERO)) {
+                    assignTopicId(existing, partition.topicId());
+                }
                 return existing;
             }
             LOG.warn(

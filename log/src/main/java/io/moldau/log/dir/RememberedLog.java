@@ -36,6 +36,14 @@ final class RememberedLog {
         this.topicId = topicId;
     }
 
+    /// The log is about to be written to. One that was found without a topic id may have got one.
+    void changes(Uuid currentTopicId) {
+        dirty = true;
+        if (topicId.equals(Uuid.ZERO)) {
+            topicId = currentTopicId;
+        }
+    }
+
     void saved(LogSummary summary) {
         topicId = summary.topicId();
         var known = summary.view();

@@ -13,6 +13,7 @@ import io.moldau.log.LogFixture;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
 class LogTrashTest {
@@ -73,6 +76,27 @@ class LogTrashTest {
         dirs.trash().purge(TrashNames.of(SUCCESSOR.topicId(), 0));
         dirs.runMaintenance(time.milliseconds());
         assertThat(storage.list(DIRECTORY)).noneMatch(name -> name.startsWith("trash~"));
+    }
+
+    /// A power loss can keep a new partition's folder, and lose its `partition.metadata` and its journal entry.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFolderWithoutATopicIdGetsItsPartitionsIdAndComesBackFromTheTrash(boolean losesPowerAgain) throws Exception {
+        open();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        Path folder = DIRECTORY.resolve("orders-0");
+        storage.createDirectories(folder);
+        var dirs = open();
+        append(dirs, ORDERS, 20).flushRecords();
+        if (losesPowerAgain) {
+            storage.cutPower(SimulatedStorage.Unforced.LOST);
+            dirs = open();
+        }
+
+        assertThat(dirs.logs()).extracting(PartitionLog::topicId).containsExactly(ID);
+        assertThat(PartitionMetadataFile.read(storage, folder)).isEqualTo(ID);
+        dirs.trash().add(ORDERS.topicPartition());
+        assertThat(LogFixture.records(dirs.getOrCreate(ORDERS, CONFIG))).hasSize(20);
     }
 
     @Test
