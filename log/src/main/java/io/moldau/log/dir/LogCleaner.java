@@ -277,6 +277,8 @@ public final class LogCleaner {
             if (view == null) {
                 return upTo;
             }
+            // A power loss must not take a record whose older values are already gone.
+            log.flushInactive();
             long began = time.nanoseconds();
             try {
                 var topic = log.config();

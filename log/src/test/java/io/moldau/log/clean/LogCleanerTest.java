@@ -101,6 +101,23 @@ class LogCleanerTest {
     }
 
     @Test
+    void aValueIsDroppedOnlyAfterTheRecordThatReplacesItIsFsynced() {
+        // Too large for both segments to be written into one.
+        String padding = "x".repeat(6_000);
+        write("a", "1");
+        write("b", padding);
+        log().roll();
+        log().flush();
+        write("a", padding);
+        assertThat(clean()).isTrue();
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        fixture.reopen();
+
+        assertThat(contents()).containsExactly("1:b=" + padding, "2:a=" + padding);
+    }
+
+    @Test
     void keepsTheNewestRecordOfEachKeyAtItsOffset() {
         write("a", "1");
         write("b", "2");
