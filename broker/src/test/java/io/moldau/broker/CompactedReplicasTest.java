@@ -49,12 +49,13 @@ class CompactedReplicasTest {
 
     @BeforeEach
     void write() throws Exception {
-        cluster = TestCluster.combined(data, 3);
+        // The follower is no voter, so that its volume can be restored alone.
+        cluster = TestCluster.combined(data, 1);
+        cluster.addBroker(FOLLOWER);
         for (int id : List.of(LEADER, FOLLOWER)) {
             cluster.set(id, "log.cleaner.backoff.ms", "20");
         }
-        cluster.start();
-        pauseCleaners();
+        restart();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             var topic = new NewTopic("t", Map.of(0, List.of(LEADER, FOLLOWER)))
                     .configs(Map.of(
@@ -72,7 +73,9 @@ class CompactedReplicasTest {
         produce("last", "last-value");
     }
 
-    private void pauseCleaners() {
+    /// Starts the nodes that are not running.
+    private void restart() throws InterruptedException {
+        cluster.start();
         long tester = Thread.currentThread().threadId();
         for (int id : List.of(LEADER, FOLLOWER)) {
             cleaner(id).pauseWhile(() -> Thread.currentThread().threadId() != tester);
@@ -122,12 +125,41 @@ class CompactedReplicasTest {
         compactRepeatedly(LEADER);
         assertThat(records(LEADER)).doesNotContain("kept-value");
 
-        cluster.start();
-        pauseCleaners();
+        restart();
 
         Await.until(
                 "the tombstone applies",
                 () -> compact(FOLLOWER) && !records(FOLLOWER).contains("kept-value"));
+    }
+
+    @Test
+    void aRestoredLogThatLacksDroppedTombstonesIsCopiedAgain() throws Exception {
+        Path volume = log(FOLLOWER).logDir();
+        Path snapshot = data.resolve("snapshot");
+        cluster.stop(FOLLOWER);
+        copy(volume, snapshot);
+        restart();
+        produce("kept", null);
+        Await.until(
+                "the tombstone is dropped",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("kept"));
+        cluster.stop(FOLLOWER);
+        Files.move(volume, data.resolve("replaced"));
+        Files.move(snapshot, volume);
+
+        restart();
+
+        Await.until(
+                "it has caught up",
+                () -> log(FOLLOWER).logEndOffset() == log(LEADER).logEndOffset());
+        assertThat(records(FOLLOWER)).contains("first-value").doesNotContain("kept");
+        // As a leader it must recognize such a log too.
+        cluster.stop(FOLLOWER);
+        restart();
+        log(FOLLOWER).open();
+        assertThat(log(FOLLOWER).expiredBelow())
+                .isPositive()
+                .isEqualTo(log(LEADER).expiredBelow());
     }
 
     @Test
@@ -181,6 +213,14 @@ class CompactedReplicasTest {
 
         await(() -> log(FOLLOWER).damages().isEmpty());
         assertThat(records(FOLLOWER)).contains("large-0", "large-7");
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
     }
 
     private void produce(String key, @Nullable String value) throws Exception {

@@ -76,6 +76,14 @@ final class TestCluster implements AutoCloseable {
         return this;
     }
 
+    /// Adds a broker that is no voter to a [#combined] cluster.
+    TestCluster addBroker(int id) {
+        String voters =
+                Objects.requireNonNull(Objects.requireNonNull(settings.get(1)).get("controller.quorum.voters"));
+        return add(id, "process.roles", "broker", "listeners", "PLAINTEXT://127.0.0.1:" + FreePorts.next())
+                .set(id, "controller.quorum.voters", voters);
+    }
+
     TestCluster set(int id, String key, String value) {
         Objects.requireNonNull(settings.get(id)).put(key, value);
         return this;

@@ -4,8 +4,8 @@ import io.moldau.common.Uuid;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.CompletedTransaction;
+import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.recovery.PartitionMetadataFile;
-import io.moldau.log.recovery.SegmentGaps;
 import io.moldau.log.segment.FilePayload;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -558,7 +558,7 @@ public final class FutureLog {
         }
         copySnapshot(demands.newestSnapshot());
         onTarget(() -> {
-            SegmentGaps.copy(storage, log.directory(), directory);
+            OffsetFile.copyAll(storage, log.directory(), directory);
             if (!epochs.equals(durableEpochs)) {
                 writeEpochs(epochs);
             }

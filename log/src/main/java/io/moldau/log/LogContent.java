@@ -155,6 +155,7 @@ final class LogContent {
         }
         home.checkOnline();
         var before = state.view();
+        home.loadExpiredBelow();
         var loaded = load();
         if (loaded.bytesScanned() > 0 || loaded.bytesCut() > 0) {
             environment.metrics().recovered(partition(), loaded.bytesScanned(), loaded.bytesCut());

@@ -5,6 +5,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
+import io.moldau.log.recovery.OffsetFile;
 import io.moldau.log.recovery.PartitionMetadataFile;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
@@ -44,6 +45,7 @@ final class LogHome {
     private volatile boolean unsaved;
     private volatile boolean retired;
     private volatile boolean renamedAway;
+    private volatile long expiredBelow;
 
     // Both: under the lock.
     private boolean changeAnnounced;
@@ -263,6 +265,25 @@ final class LogHome {
     /// Makes what [#cleaned] said durable.
     void saveCleanedUpTo() throws IOException {
         place.journal().saveCleanedUpTo();
+    }
+
+    // ---- dropped tombstones
+
+    long expiredBelow() {
+        return expiredBelow;
+    }
+
+    void loadExpiredBelow() throws IOException {
+        expiredBelow = OffsetFile.EXPIRED.read(storage, directory());
+    }
+
+    /// Durable on return.
+    void raiseExpiredBelow(long offset) throws IOException {
+        if (offset > expiredBelow) {
+            beforeChange();
+            OffsetFile.EXPIRED.write(storage, directory(), offset);
+            expiredBelow = offset;
+        }
     }
 
     // ---- what the log directory remembers

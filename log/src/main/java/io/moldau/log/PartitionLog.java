@@ -57,6 +57,8 @@ public final class PartitionLog implements ScrubbedLog {
     private final ActiveSegment activeSegment;
     private final LogRetention retention;
 
+    private volatile boolean outdated;
+
     // Made by the first append: a node may have a hundred thousand logs, of which few are written to. Should two
     // threads make one each, either will do: it remembers nothing from one append to the next.
     private @Nullable LeaderAppender leaderAppender;
@@ -217,11 +219,22 @@ public final class PartitionLog implements ScrubbedLog {
         return content.refusal();
     }
 
-    /// Whether it is flushed by time, has files to delete, is damaged or cannot be opened.
+    /// Whether it lacks tombstones that the leader no longer has, so that it must be copied again.
+    public boolean isOutdated() {
+        return outdated;
+    }
+
+    public void setOutdated(boolean isOutdated) {
+        outdated = isOutdated;
+        environment.watchList().add(topicPartition());
+    }
+
+    /// Whether it is flushed by time, has files to delete, is damaged, outdated or cannot be opened.
     public boolean needsWatching() {
         return config().flushMs() != Long.MAX_VALUE
                 || !doomed.isEmpty()
                 || !damages().isEmpty()
+                || outdated
                 || refusal() != null;
     }
 
@@ -636,6 +649,25 @@ public final class PartitionLog implements ScrubbedLog {
     /// Takes note of a finished compaction, unless the log has been cut or deleted since.
     public void cleaned(SegmentSet seen, long upTo) {
         replacement().cleaned(seen.truncations(), upTo);
+    }
+
+    /// Tombstones and transaction markers below this offset may have been dropped, here or by the replica that this log
+    /// was copied from. A log that ends below it cannot be continued from this one. 0 until the files are open.
+    public long expiredBelow() {
+        return home.expiredBelow();
+    }
+
+    /// To be called before such records go missing. Durable on return.
+    public void raiseExpiredBelow(long offset) {
+        content.lock();
+        try {
+            content.ensureOpen();
+            home.raiseExpiredBelow(offset);
+        } catch (IOException e) {
+            throw home.unlessFull(e);
+        } finally {
+            content.unlock();
+        }
     }
 
     /// @deprecated use [#pinSegments]

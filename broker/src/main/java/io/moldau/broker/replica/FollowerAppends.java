@@ -49,6 +49,9 @@ final class FollowerAppends {
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
+    /// Owned by the mailbox: whether this process began the log as an empty one and has not caught up since.
+    private boolean copying;
+
     /// Where the log ended when this process found it.
     private final long endAtStart;
 
@@ -102,8 +105,10 @@ final class FollowerAppends {
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
+                        copying |= isEmpty();
                         appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
                         fetchedFrom = term.leaderId();
+                        copying = copying && !hasCaughtUp();
                     }
                     partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
                 });
@@ -205,6 +210,26 @@ final class FollowerAppends {
             log.truncateTo(offset);
             afterCut();
         });
+    }
+
+    /// An assigned replica holds back the removal of the tombstones that it needs, so a copy in progress lacks none.
+    /// Any other log that ends this early was restored, or removed and assigned again. It may have deleted records.
+    void followExpiry(FollowerTerm term, long expiredBelow, FollowerCallback callback) {
+        stepThatWaits(term, callback, () -> {
+            if (!copying && !isEmpty()) {
+                log.setOutdated(true);
+                throw new ApiException(
+                        Errors.OFFSET_OUT_OF_RANGE,
+                        "The leader has dropped tombstones up to offset " + expiredBelow + ", and this log ends at "
+                                + log.view().logEndOffset() + ". It will be copied again");
+            }
+            log.raiseExpiredBelow(expiredBelow);
+        });
+    }
+
+    private boolean isEmpty() {
+        LogView view = log.view();
+        return view.logEndOffset() == view.localLogStartOffset();
     }
 
     void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {

@@ -15,7 +15,8 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has replicas copied anew whose log is so damaged that it cannot be opened.
+/// Has replicas copied anew whose log is so damaged that it cannot be opened, or is
+/// [outdated][PartitionLog#isOutdated].
 ///
 /// A member of the ISR counts as having every committed record, whatever became of its files. So the controller
 /// hears of the loss first, in the form it has for a failed log directory (KIP-858): the replica leads no more, is
@@ -92,7 +93,11 @@ public final class LogRenewal {
     /// Goes one step on with each such replica.
     public void look() {
         for (PartitionLog log : logs.watchedLogs()) {
-            if (log.refusal() != null) {
+            if (log.isOutdated() && step(log.topicPartition()) == Step.KEEP) {
+                // It is better than no log. The next fetch finds it outdated again.
+                log.setOutdated(false);
+                assignments.found(log.topicPartition());
+            } else if (log.isOutdated() || log.refusal() != null) {
                 renew(log);
             }
         }
@@ -103,11 +108,11 @@ public final class LogRenewal {
                             registration,
                             partitions.localId(),
                             partitions.image().cluster()::isActive)) {
-                LOG.warn("No complete replica is left to copy a corrupt log from partition={}", partition);
+                LOG.warn("No complete replica is left to copy a log from partition={}", partition);
             } else if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
                 continue;
             } else {
-                LOG.info("A replica with a corrupt log has been copied again partition={}", partition);
+                LOG.info("A replica has been copied again partition={}", partition);
             }
             copying.remove(partition);
             assignments.found(partition);
@@ -185,9 +190,10 @@ public final class LogRenewal {
             return false;
         }
         LOG.warn(
-                "Setting a corrupt log aside, to copy it from the leader partition={} reason={}",
+                "Setting {} log aside, to copy it from the leader partition={} reason={}",
+                log.isOutdated() ? "an outdated" : "a corrupt",
                 partition,
-                String.valueOf(log.refusal()));
+                log.isOutdated() ? "it lacks tombstones that the leader has dropped" : log.refusal());
         assignments.lostLog(partition);
         partitions.forget(partition);
         logs.setAsideCorrupt(partition, registration.leaderEpoch());

@@ -584,6 +584,11 @@ public final class Partition {
         followerAppends.truncateAsFollower(term, offset, confirmedEnd, callback);
     }
 
+    /// The leader has dropped tombstones or markers below that offset, and this log ends before it. Waits for the disk.
+    public void followExpiry(FollowerTerm term, long expiredBelow, FollowerCallback callback) {
+        followerAppends.followExpiry(term, expiredBelow, callback);
+    }
+
     /// Truncates the log at `offset`, from where it holds records of another history of the metadata than the leader's.
     /// Any of them may have been acknowledged there, so all are kept in a copy. Waits for the disk.
     public void truncateOtherHistory(FollowerTerm term, long offset, FollowerCallback callback) {

@@ -136,7 +136,9 @@ class FileFormatsTest {
                 .as("formats that this test makes a node write")
                 // A single node knows no other controllers: see StoredControllersTest.
                 // Only a log that Kafka compacted has gaps between segments: see SegmentGapsTest.
-                .containsAll(EnumSet.complementOf(EnumSet.of(FileFormat.CONTROLLERS, FileFormat.SEGMENT_GAPS)));
+                // No tombstone expires here: see LogCleanerTest.
+                .containsAll(EnumSet.complementOf(
+                        EnumSet.of(FileFormat.CONTROLLERS, FileFormat.SEGMENT_GAPS, FileFormat.EXPIRED_TOMBSTONES)));
     }
 
     @Test

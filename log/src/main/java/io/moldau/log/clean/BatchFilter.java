@@ -60,6 +60,7 @@ final class BatchFilter {
     private BitSet retained = new BitSet();
     private boolean behindUnreadable;
     private long deferred;
+    private long expiredBelow;
 
     /// @param knownUpTo records at or behind this offset are not in `newest`, and all stay
     BatchFilter(
@@ -82,6 +83,11 @@ final class BatchFilter {
     /// How many tombstones and markers were kept after their delete horizon, because the [Expiry] does not cover them.
     long deferred() {
         return deferred;
+    }
+
+    /// The offset after the last tombstone or marker that has expired so far, 0 if none has.
+    long expiredBelow() {
+        return expiredBelow;
     }
 
     /// @param aborted whether it holds records of an aborted transaction
@@ -169,7 +175,11 @@ final class BatchFilter {
             return false;
         }
         boolean covered = expiry.covers(batch.lastOffset(), batch.baseTimestamp());
-        deferred += covered ? 0 : 1;
+        if (covered) {
+            expiredBelow = batch.nextOffset();
+        } else {
+            deferred++;
+        }
         return covered;
     }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,10 +104,11 @@ public final class Cleaning {
 
     /// @param firstDirty where the part begins that no compaction has seen
     /// @param upTo where to end, at the beginning of a segment
+    /// @param beforeExpiry stores the offset below which tombstones and markers are about to be dropped
     /// @throws IOException if the log cannot be read, or the new files cannot be written; the log is as before, or
     ///     compacted in part
     /// @throws CorruptLogException if a batch is damaged
-    public Result run(long firstDirty, long upTo, Expiry expiry) throws IOException {
+    public Result run(long firstDirty, long upTo, Expiry expiry, LongConsumer beforeExpiry) throws IOException {
         long knownUpTo = noteKeys(firstDirty, upTo, false);
         if (ended) {
             return ENDED;
@@ -115,7 +117,7 @@ public final class Cleaning {
                 newest, knownUpTo, view.lastBatches(), config.deleteRetentionMs(), nowMs, expiry, reader);
         var transactions = new CleanedTransactions(new AbortsByStart(view.segments()));
         for (var group : groups(knownUpTo)) {
-            if (!rewrite(group, filter, transactions)) {
+            if (!rewrite(group, filter, transactions, beforeExpiry)) {
                 return ENDED;
             }
         }
@@ -228,7 +230,8 @@ public final class Cleaning {
     }
 
     /// @return false if nothing more is to be done
-    private boolean rewrite(List<LogSegment> group, BatchFilter filter, CleanedTransactions transactions)
+    private boolean rewrite(
+            List<LogSegment> group, BatchFilter filter, CleanedTransactions transactions, LongConsumer beforeExpiry)
             throws IOException {
         var cleaned = log.createCleaned(group.getFirst().baseOffset());
         boolean used = false;
@@ -245,6 +248,7 @@ public final class Cleaning {
                 return true;
             }
             writer.finish();
+            beforeExpiry.accept(filter.expiredBelow());
             if (!log.replace(view, group, cleaned)) {
                 return false;
             }

@@ -290,7 +290,7 @@ public final class LogCleaner {
                 var reader = new BatchReader(log.recordMemory().decompression());
                 long nowMs = time.milliseconds();
                 var result = new Cleaning(log, view, settings, reader, config, workspace, pace, nowMs)
-                        .run(from, upTo, expiry(log, view, nowMs));
+                        .run(from, upTo, expiry(log, view, nowMs), log::raiseExpiredBelow);
                 return switch (result) {
                     case Cleaning.Result.Ended ignored -> upTo;
                     case Cleaning.Result.Done done -> {

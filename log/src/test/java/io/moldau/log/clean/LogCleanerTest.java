@@ -118,6 +118,24 @@ class LogCleanerTest {
     }
 
     @Test
+    void theOffsetOfTheLastDroppedTombstoneSurvivesAPowerLoss() throws IOException {
+        write("a", null);
+        write("b", "1");
+        assertThat(clean()).isTrue();
+        assertThat(log().expiredBelow()).isZero();
+        time.advanceMillis(COMPACT.deleteRetentionMs());
+        write("c", null);
+        assertThat(clean()).isTrue();
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        fixture.reopen().open();
+
+        assertThat(log().expiredBelow()).isEqualTo(1);
+        assertThat(new String(storage.readAll(log().directory().resolve("moldau-expired")), StandardCharsets.US_ASCII))
+                .isEqualTo("version=1\noffset=1\n");
+    }
+
+    @Test
     void keepsTheNewestRecordOfEachKeyAtItsOffset() {
         write("a", "1");
         write("b", "2");

@@ -8,6 +8,7 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.RecordParts;
+import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.Sendfile;
 import io.moldau.common.ApiException;
@@ -533,6 +534,13 @@ final class PendingFetch implements Runnable {
                                     .setProducerId(transaction.producerId())
                                     .setFirstOffset(transaction.firstOffset())));
                     data.setAbortedTransactions(aborted);
+                }
+                // After the read, so that it covers every compaction that the records have been through.
+                if (terms.isFollower()
+                        && context.apiVersion() >= ExpiredTag.LOWEST_VERSION
+                        && entry.partition != null
+                        && entry.fetchOffset < entry.partition.log().expiredBelow()) {
+                    ExpiredTag.put(data, entry.partition.log().expiredBelow());
                 }
                 entry.sentHighWatermark = it.highWatermark();
                 entry.sentLogStartOffset = it.logStartOffset();

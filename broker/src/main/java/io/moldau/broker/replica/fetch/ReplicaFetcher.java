@@ -620,6 +620,17 @@ final class ReplicaFetcher {
         enter(it, step.next());
         switch (step.effect()) {
             case null -> {}
+            // The records are fetched again afterwards.
+            case Effect.Append _
+            when ExpiredTag.of(data) > it.partition.log().expiredBelow() -> {
+                long expiredBelow = ExpiredTag.of(data);
+                it.partition
+                        .diskThreads()
+                        .execute(() -> it.partition.followExpiry(
+                                it.term,
+                                expiredBelow,
+                                outcome -> mailbox.submit(() -> applied(it, asked, 0, outcome))));
+            }
             case Effect.Append(long highWatermark, long logStartOffset) -> {
                 BufferRecords records =
                         data.records() instanceof BufferRecords inMemory ? inMemory : HeapRecords.empty();

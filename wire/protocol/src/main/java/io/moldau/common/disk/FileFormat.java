@@ -24,6 +24,8 @@ public enum FileFormat {
     LOG_MOVES("moldau-moves", 1, 1),
     /// Written at every level: earlier releases ignore it.
     SEGMENT_GAPS("moldau-gaps", 1, 1),
+    /// Written at every level: earlier releases ignore it.
+    EXPIRED_TOMBSTONES("moldau-expired", 1, 1),
 
     /// The stamp of the quorum's directory, so its version rises with every level.
     QUORUM_PROPERTIES("quorum\\.properties", 1, 2, 3, 4, 5, 6),
