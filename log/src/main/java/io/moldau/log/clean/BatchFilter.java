@@ -60,6 +60,7 @@ final class BatchFilter {
     private BitSet retained = new BitSet();
     private boolean behindUnreadable;
     private long deferred;
+    private long deferredBytes;
     private long expiredBelow;
 
     /// @param knownUpTo records at or behind this offset are not in `newest`, and all stay
@@ -80,9 +81,8 @@ final class BatchFilter {
         this.expiry = expiry;
     }
 
-    /// How many tombstones and markers were kept after their delete horizon, because the [Expiry] does not cover them.
-    long deferred() {
-        return deferred;
+    Expiry.Deferred deferred() {
+        return new Expiry.Deferred(deferred, deferredBytes);
     }
 
     /// The offset after the last tombstone or marker that has expired so far, 0 if none has.
@@ -179,6 +179,7 @@ final class BatchFilter {
             expiredBelow = batch.nextOffset();
         } else {
             deferred++;
+            deferredBytes += Math.ceilDiv(batch.sizeInBytes(), Math.max(batch.recordCount(), 1));
         }
         return covered;
     }

@@ -53,9 +53,7 @@ public final class Cleaning {
     public sealed interface Result {
 
         /// The log is compacted up to `upTo`; less than was asked for if there are too many keys for the memory.
-        ///
-        /// @param deferred expired tombstones and markers that were kept for other replicas
-        record Done(long upTo, CleaningStats stats, long deferred) implements Result {}
+        record Done(long upTo, CleaningStats stats, Expiry.Deferred deferred) implements Result {}
 
         /// The log was cut or deleted meanwhile, or the pace ended it. What was finished by then counts.
         record Ended() implements Result {}

@@ -10,6 +10,10 @@ import java.util.List;
 /// @param maxLagMs `max.compaction.lag.ms`: older ones are due whatever the ratio
 public record CleaningPolicy(double minDirtyRatio, long minLagMs, long maxLagMs) {
 
+    /// However many tombstones wait for another replica, a compaction rewrites at most this many times as much as
+    /// usual.
+    private static final int MAX_AMPLIFICATION = 8;
+
     /// A segment as this policy sees it.
     public interface Segment {
 
@@ -28,7 +32,7 @@ public record CleaningPolicy(double minDirtyRatio, long minLagMs, long maxLagMs)
     ///
     /// @param firstDirty where the part begins that no compaction has seen
     /// @param upTo where compaction has to end: at the beginning of a segment
-    /// @param cleanBytes before `firstDirty`
+    /// @param cleanBytes before `firstDirty`, without deferred tombstones
     /// @param dirtyBytes between the two
     /// @param due whether it is time
     public record Verdict(long firstDirty, long upTo, long cleanBytes, long dirtyBytes, boolean due) {
@@ -41,12 +45,14 @@ public record CleaningPolicy(double minDirtyRatio, long minLagMs, long maxLagMs)
     /// @param segments all of the log, the active one last
     /// @param cleanedUpTo where the last compaction ended, -1 if there was none
     /// @param lastStableOffset what lies behind it may still be aborted or cut
+    /// @param deferredBytes of expired tombstones and markers that the last compaction kept for other replicas
     public Verdict look(
             List<? extends Segment> segments,
             long cleanedUpTo,
             long logStartOffset,
             long logEndOffset,
             long lastStableOffset,
+            long deferredBytes,
             long nowMs)
             throws IOException {
         // An offset outside of the log is one of another log.
@@ -57,6 +63,8 @@ public record CleaningPolicy(double minDirtyRatio, long minLagMs, long maxLagMs)
         for (int i = 0; i < Math.min(first, active); i++) {
             clean += segments.get(i).sizeInBytes();
         }
+        // If these counted, replicas that wait for each other would compact ever less often and grow without bound.
+        clean = Math.max(clean - deferredBytes, clean / MAX_AMPLIFICATION);
         long dirty = 0;
         int end = Math.min(first, active);
         while (end < active

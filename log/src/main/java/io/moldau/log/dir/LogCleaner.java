@@ -57,7 +57,7 @@ public final class LogCleaner {
     /// What a log's next compaction needs of its previous ones.
     private static final class Expiring {
         private final ExpiryGate gate = new ExpiryGate();
-        private long deferred;
+        private Expiry.Deferred deferred = Expiry.Deferred.NONE;
     }
 
     private final LogDirs dirs;
@@ -180,8 +180,9 @@ public final class LogCleaner {
             inProgress.add(best.log().topicPartition());
         }
         metrics.cleanerLooked(dirtiest, nowMs);
-        metrics.expiryDeferred(
-                expiring.values().stream().mapToLong(it -> it.deferred).sum());
+        metrics.expiryDeferred(expiring.values().stream()
+                .mapToLong(it -> it.deferred.records())
+                .sum());
         tellUncleanable();
         return best;
     }
@@ -206,7 +207,7 @@ public final class LogCleaner {
         }
     }
 
-    private static CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
+    private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
         var config = log.config();
         var policy = new CleaningPolicy(
                 config.minCleanableDirtyRatio(), config.minCompactionLagMs(), config.maxCompactionLagMs());
@@ -216,6 +217,7 @@ public final class LogCleaner {
                 view.localLogStartOffset(),
                 view.logEndOffset(),
                 view.lastStableOffset(),
+                expiring.get(log) instanceof Expiring known ? known.deferred.bytes() : 0,
                 nowMs);
     }
 

@@ -27,7 +27,7 @@ class CleaningPolicyTest {
 
     private static Verdict look(CleaningPolicy policy, long cleanedUpTo, long logStart, long lastStable) {
         try {
-            return policy.look(SEGMENTS, cleanedUpTo, logStart, 40, lastStable, NOW);
+            return policy.look(SEGMENTS, cleanedUpTo, logStart, 40, lastStable, 0, NOW);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -38,6 +38,12 @@ class CleaningPolicyTest {
     @Test
     void neverTakesTheActiveSegment() {
         assertThat(look(HALF, -1, 0, 40)).isEqualTo(new Verdict(0, 30, 0, 180, true));
+    }
+
+    @Test
+    void deferredTombstonesDoNotDelayTheNextCompaction() throws IOException {
+        assertThat(HALF.look(SEGMENTS, 10, 0, 40, 40, 30, NOW)).isEqualTo(new Verdict(10, 30, 70, 80, true));
+        assertThat(HALF.look(SEGMENTS, 10, 0, 40, 40, 100, NOW).cleanBytes()).isEqualTo(12);
     }
 
     @Test

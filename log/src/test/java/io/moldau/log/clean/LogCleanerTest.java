@@ -136,6 +136,21 @@ class LogCleanerTest {
     }
 
     @Test
+    void tombstonesThatWaitForAnotherReplicaDoNotDelayCompaction() {
+        fixture.config(COMPACT.toBuilder().minCleanableDirtyRatio(0.5).build());
+        fixture.dirs().cleaner().waitForReplicas(_ -> -1);
+        for (int round = 0; round < 6; round++) {
+            for (int key = 0; key < 20; key++) {
+                write(round + "-" + key, "value");
+                write(round + "-" + key, null);
+            }
+            time.advanceMillis(COMPACT.deleteRetentionMs());
+            assertThat(clean()).as("round %d", round).isTrue();
+        }
+        assertThat(contents()).hasSize(6 * 20);
+    }
+
+    @Test
     void keepsTheNewestRecordOfEachKeyAtItsOffset() {
         write("a", "1");
         write("b", "2");
