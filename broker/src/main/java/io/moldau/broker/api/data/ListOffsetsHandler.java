@@ -99,8 +99,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     private ListOffsetsResponseData answer(RequestContext context, ListOffsetsRequestData request) {
         Set<TopicPartition> twice = namedTwice(request);
         var response = new ListOffsetsResponseData();
+        boolean isNode = request.replicaId() != CONSUMER && context.rights().mayCluster(AclOperation.CLUSTER_ACTION);
         for (ListOffsetsTopic topic : request.topics()) {
-            boolean allowed = context.rights().allowTopic(AclOperation.DESCRIBE, topic.name());
+            boolean allowed = isNode || context.rights().allowTopic(AclOperation.DESCRIBE, topic.name());
             var answers = new ArrayList<ListOffsetsPartitionResponse>();
             response.topics()
                     .add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(answers));
