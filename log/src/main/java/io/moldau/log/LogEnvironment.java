@@ -30,7 +30,38 @@ public record LogEnvironment(
         WatchList watchList,
         ProducerMemory producerMemory,
         RecordMemory recordMemory,
-        SegmentMemory segmentMemory) {
+        SegmentMemory segmentMemory,
+        RepeatedReads repeatedReads) {
+
+    /// With a table of repeated reads of its own.
+    public LogEnvironment(
+            LogStorage storage,
+            Time time,
+            LogMetrics metrics,
+            RandomGenerator random,
+            ScratchBuffers scratch,
+            ScratchBuffers checking,
+            long checkedForNanos,
+            IntSupplier producerIdExpirationMs,
+            WatchList watchList,
+            ProducerMemory producerMemory,
+            RecordMemory recordMemory,
+            SegmentMemory segmentMemory) {
+        this(
+                storage,
+                time,
+                metrics,
+                random,
+                scratch,
+                checking,
+                checkedForNanos,
+                producerIdExpirationMs,
+                watchList,
+                producerMemory,
+                recordMemory,
+                segmentMemory,
+                new RepeatedReads());
+    }
 
     /// Without bounds on memory.
     public LogEnvironment(

@@ -34,7 +34,6 @@ final class LogReader {
     private final LogEpochs epochs;
     private final ReadGuard guard;
     private final LogEnvironment environment;
-    private final RepeatedReads repeats = new RepeatedReads();
 
     LogReader(LogHome home, LogContent content, LogEpochs epochs, ReadGuard guard, LogEnvironment environment) {
         this.home = home;
@@ -68,8 +67,13 @@ final class LogReader {
             }
             home.checkOnline();
             try {
-                boolean distrusts =
-                        verify || repeats.isRepeat(offset, environment.time().nanoseconds());
+                boolean distrusts = verify
+                        || environment
+                                .repeatedReads()
+                                .isSuspicious(
+                                        home.topicPartition().hashCode(),
+                                        offset,
+                                        environment.time().nanoseconds());
                 var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty, distrusts);
                 if (slice != null) {
                     return new ReadOutcome.Slice(slice);

@@ -1,31 +1,49 @@
 package io.moldau.log;
 
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Notices a reader that keeps requesting one offset. Followers and clients do so at a batch with a wrong checksum, and
-/// have no way to report it.
+/// Notices readers that keep requesting one offset of a log. Followers, backups and restarted consumers do so at a
+/// batch
+/// with a wrong checksum, and have no way to report it.
 ///
-/// Watches the lowest recent offset only, which is that of a stuck reader once the others have passed it. Any thread,
-/// without a lock: a race delays a check or causes a needless one.
-final class RepeatedReads {
+/// One table of a fixed size for a node. Any thread, without a lock: a race or a collision delays a check.
+public final class RepeatedReads {
 
-    /// Longer than the followers of one append are apart. It also limits the checks of a log to two a second.
-    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int SLOT_BITS = 15;
 
-    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// A tick is 134 ms.
+    private static final int TICK_SHIFT = 27;
 
-    private volatile long watched = Long.MAX_VALUE;
-    private volatile long sinceNanos;
+    /// Reads that are closer together count as one: those of the followers of one append, for example.
+    private static final int MIN_TICKS_APART = 4;
+
+    /// Consumer groups that replay a log also repeat its offsets. They cause one check in 16 reads at most.
+    private static final int COUNT_BITS = 4;
+
+    private static final int COUNT_MASK = (1 << COUNT_BITS) - 1;
+    private static final int TICK_MASK = -1 >>> COUNT_BITS;
+    private static final int SUSPICIOUS_REPEATS = 2;
+
+    /// Each slot has a fingerprint in its upper half, then the tick of the last read that counted, then the count.
+    private final AtomicLongArray slots = new AtomicLongArray(1 << SLOT_BITS);
 
     /// Takes note of a read, and returns whether its records should be verified.
-    boolean isRepeat(long offset, long nowNanos) {
-        long seen = watched;
-        long age = nowNanos - sinceNanos;
-        boolean repeat = offset == seen && age >= REPEAT_NANOS;
-        if (repeat || offset < seen || age > WATCH_NANOS) {
-            sinceNanos = nowNanos;
-            watched = offset;
+    ///
+    /// @param log a hash of the partition
+    boolean isSuspicious(int log, long offset, long nowNanos) {
+        long hash = (offset ^ ((long) log << Integer.SIZE)) * 0x9E37_79B9_7F4A_7C15L;
+        int index = (int) (hash >>> (Long.SIZE - SLOT_BITS));
+        int fingerprint = Long.hashCode(hash) | 1;
+        int tick = (int) (nowNanos >> TICK_SHIFT) & TICK_MASK;
+        long slot = slots.getOpaque(index);
+        int repeats = 0;
+        if ((int) (slot >>> Integer.SIZE) == fingerprint) {
+            if (((tick - ((int) slot >>> COUNT_BITS)) & TICK_MASK) < MIN_TICKS_APART) {
+                return false;
+            }
+            repeats = ((int) slot + 1) & COUNT_MASK;
         }
-        return repeat;
+        slots.setOpaque(index, ((long) fingerprint << Integer.SIZE) | ((long) tick << COUNT_BITS) | repeats);
+        return repeats == SUSPICIOUS_REPEATS;
     }
 }

@@ -10,7 +10,7 @@ class RepeatedReadsTest {
     private final RepeatedReads reads = new RepeatedReads();
 
     private boolean read(long offset, long atMs) {
-        return reads.isRepeat(offset, TimeUnit.MILLISECONDS.toNanos(atMs));
+        return reads.isSuspicious(1, offset, TimeUnit.MILLISECONDS.toNanos(atMs));
     }
 
     @Test
@@ -22,19 +22,29 @@ class RepeatedReadsTest {
     }
 
     @Test
-    void aStuckReaderIsNoticedBesideReadersThatAreAheadAndAtMostTwiceASecond() {
-        int verified = 0;
-        for (int step = 0; step <= 100; step++) {
-            assertThat(read(1_000 + step, 100L * step)).isFalse();
-            verified += read(7, 100L * step) ? 1 : 0;
+    void aStuckReaderIsNoticedAtItsThirdAttemptAmongReadersBeforeAndAfterIt() {
+        for (int ms = 0; ms < 2_000; ms++) {
+            assertThat(read(ms, ms)).isFalse();
+            assertThat(read(20_000 + ms, ms)).isFalse();
+            assertThat(ms % 1_000 == 0 && read(10_000, ms)).isFalse();
         }
-        assertThat(verified).isEqualTo(20);
+        assertThat(read(10_000, 2_000)).isTrue();
     }
 
     @Test
-    void anOffsetThatAReaderHasPassedIsForgotten() {
-        assertThat(read(0, 0)).isFalse();
-        assertThat(read(7, 6_000)).isFalse();
-        assertThat(read(7, 7_000)).isTrue();
+    void groupsThatReplayALogCauseOneCheckInSixteenReads() {
+        int verified = 0;
+        for (int group = 0; group < 32; group++) {
+            verified += read(7, 60_000L * group) ? 1 : 0;
+        }
+        assertThat(verified).isEqualTo(2);
+    }
+
+    @Test
+    void theSameOffsetOfOtherLogsIsNoRepeat() {
+        for (int log = 0; log < 100; log++) {
+            assertThat(reads.isSuspicious(log, 0, TimeUnit.SECONDS.toNanos(log)))
+                    .isFalse();
+        }
     }
 }
