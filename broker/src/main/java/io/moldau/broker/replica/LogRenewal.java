@@ -2,11 +2,14 @@ package io.moldau.broker.replica;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.CorruptLog;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +32,7 @@ public final class LogRenewal {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
 
-    /// A deleted topic can come back from the trash, and metadata from a backup.
+    /// The metadata may be behind, or may yet be restored.
     private static final long UNKNOWN_PARTITION_WAIT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// What there is to do for a replica without a usable log.
@@ -128,21 +131,34 @@ public final class LogRenewal {
 
     /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
     private void decide(CorruptLog corrupt) {
-        PartitionRegistration registration = partitions.registration(corrupt.partition());
+        MetadataImage image = partitions.image();
+        TopicImage topic = corrupt.topicId().equals(Uuid.ZERO)
+                ? image.topics().topic(corrupt.partition().topic())
+                : image.topics().topic(corrupt.topicId());
+        int index = corrupt.partition().partition();
+        PartitionRegistration registration = topic == null ? null : topic.partition(index);
         int localId = partitions.localId();
-        if (registration == null) {
-            if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
+        if (image.trash().contains(corrupt.topicId())) {
+            // An undelete continues the copy. The trash itself is purged when space is short.
+            if (logs.corruptLogs().isSpaceNeeded(corrupt)) {
+                logs.corruptLogs().release(corrupt);
+            }
+        } else if (topic == null || registration == null) {
+            if (image.history().deletedTopics().contains(corrupt.topicId())) {
+                logs.corruptLogs().release(corrupt);
+            } else if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
                 logs.corruptLogs().keep(corrupt);
             }
         } else if (registration.isr().contains(localId) && registration.leaderEpoch() >= corrupt.leaderEpoch()) {
-            if (partitions.get(corrupt.partition()) instanceof HostedPartition.Online(Partition replica)) {
+            if (partitions.get(new TopicPartition(topic.name(), index))
+                    instanceof HostedPartition.Online(Partition replica)) {
                 if (corrupt.isContainedIn(replica.log())) {
                     logs.corruptLogs().release(corrupt);
                 } else {
                     logs.corruptLogs().keep(corrupt);
                 }
             }
-        } else if (othersHaveAll(registration, localId, partitions.image().cluster()::isActive)
+        } else if (othersHaveAll(registration, localId, image.cluster()::isActive)
                 && (logs.corruptLogs().isSpaceNeeded(corrupt)
                         || !registration.replicas().contains(localId))) {
             logs.corruptLogs().release(corrupt);

@@ -1,19 +1,25 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.storage.LogStorage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The folder of a log that could not be opened, while its replica is copied again. If the source of that copy is lost,
-/// the folder may hold the only copy of records. Its name has all of these fields, so they survive a restart and need
-/// no space on a full disk.
+/// the folder may hold the only copy of records. Its name has the fields that its files lack, so they survive a
+/// restart and need no space on a full disk.
 ///
+/// @param topicId [Uuid#ZERO] if the folder has none
 /// @param leaderEpoch of the partition when the log was set aside
 /// @param highWatermark of the log at that time
-public record CorruptLog(Path path, TopicPartition partition, long setAsideMs, int leaderEpoch, long highWatermark) {
+public record CorruptLog(
+        Path path, TopicPartition partition, Uuid topicId, long setAsideMs, int leaderEpoch, long highWatermark) {
 
     private static final Pattern NAME =
             Pattern.compile("(.+)-(\\d{1,9})\\.corrupt([0-9a-f]{16})([0-9a-f]{8})([0-9a-f]{16})-stray");
@@ -37,14 +43,14 @@ public record CorruptLog(Path path, TopicPartition partition, long setAsideMs, i
         return NAME.matcher(name).matches();
     }
 
-    /// Null for any other folder. A topic name that was shortened to fit yields a partition that does not exist, and
-    /// the folder is then kept.
-    static @Nullable CorruptLog parse(Path path) {
+    /// Null for any other folder. A topic name that was shortened to fit yields a partition that does not exist.
+    static @Nullable CorruptLog read(LogStorage storage, Path path) throws IOException {
         var name = NAME.matcher(String.valueOf(path.getFileName()));
         return name.matches()
                 ? new CorruptLog(
                         path,
                         new TopicPartition(name.group(1), Integer.parseInt(name.group(2))),
+                        PartitionMetadataFile.read(storage, path),
                         HexFormat.fromHexDigitsToLong(name.group(3)),
                         HexFormat.fromHexDigits(name.group(4)),
                         HexFormat.fromHexDigitsToLong(name.group(5)))

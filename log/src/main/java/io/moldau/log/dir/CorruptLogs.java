@@ -41,6 +41,17 @@ public final class CorruptLogs {
         pending.put(log, directory);
     }
 
+    /// Takes a folder that an earlier run left. One that cannot be read stays as it is.
+    void found(Path path, LogDirectory directory) {
+        try {
+            if (CorruptLog.read(storage, path) instanceof CorruptLog log) {
+                add(log, directory);
+            }
+        } catch (IOException e) {
+            LOG.warn("A corrupt log that was set aside cannot be read path={} cause={}", path, e.toString());
+        }
+    }
+
     /// Those that are neither released nor kept yet.
     public List<CorruptLog> pending() {
         return pending.keySet().stream()

@@ -256,8 +256,8 @@ public final class LogDirs implements AutoCloseable {
             }
         });
         for (var path : directory.takeLeftToDelete()) {
-            if (CorruptLog.parse(path) instanceof CorruptLog corrupt) {
-                corruptLogs.add(corrupt, directory);
+            if (CorruptLog.isName(String.valueOf(path.getFileName()))) {
+                corruptLogs.found(path, directory);
             } else {
                 deleteLater(path, directory);
             }
@@ -629,7 +629,7 @@ public final class LogDirs implements AutoCloseable {
         if (kept == null) {
             return null;
         }
-        var corrupt = new CorruptLog(kept, partition, nowMs, leaderEpoch, highWatermark);
+        var corrupt = new CorruptLog(kept, partition, log.topicId(), nowMs, leaderEpoch, highWatermark);
         corruptLogs.add(corrupt, directory);
         return corrupt;
     }
