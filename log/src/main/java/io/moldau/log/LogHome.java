@@ -215,6 +215,10 @@ final class LogHome {
     /// The log is about to be cut; offsets at or behind `offset` may be missing from now on.
     void beforeTruncation(long offset) throws IOException {
         place.journal().beforeTruncation(log, offset);
+        if (offset < expiredBelow) {
+            // Other records will have these offsets.
+            storeExpiredBelow(offset);
+        }
     }
 
     /// The log begins at `offset` from now on; durable on return.
@@ -281,9 +285,15 @@ final class LogHome {
     void raiseExpiredBelow(long offset) throws IOException {
         if (offset > expiredBelow) {
             beforeChange();
-            OffsetFile.EXPIRED.write(storage, directory(), offset);
-            expiredBelow = offset;
+            storeExpiredBelow(offset);
         }
+    }
+
+    private void storeExpiredBelow(long offset) throws IOException {
+        expiredBelow = space().withRoom(() -> {
+            OffsetFile.EXPIRED.write(storage, directory(), offset);
+            return offset;
+        });
     }
 
     // ---- what the log directory remembers

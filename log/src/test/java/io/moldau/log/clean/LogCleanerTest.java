@@ -133,6 +133,11 @@ class LogCleanerTest {
         assertThat(log().expiredBelow()).isEqualTo(1);
         assertThat(new String(storage.readAll(log().directory().resolve("moldau-expired")), StandardCharsets.US_ASCII))
                 .isEqualTo("version=1\noffset=1\n");
+
+        log().truncateTo(0);
+        storage.killProcess();
+        fixture.reopen().open();
+        assertThat(log().expiredBelow()).isZero();
     }
 
     @Test

@@ -535,12 +535,11 @@ final class PendingFetch implements Runnable {
                                     .setFirstOffset(transaction.firstOffset())));
                     data.setAbortedTransactions(aborted);
                 }
-                // After the read, so that it covers every compaction that the records have been through.
                 if (terms.isFollower()
                         && context.apiVersion() >= ExpiredTag.LOWEST_VERSION
-                        && entry.partition != null
-                        && entry.fetchOffset < entry.partition.log().expiredBelow()) {
-                    ExpiredTag.put(data, entry.partition.log().expiredBelow());
+                        && entry.partition != null) {
+                    // After the read, so that it covers every compaction that the records have been through.
+                    ExpiredTag.put(data, entry.partition.expiredBelowFor(terms.replicaId(), entry.fetchOffset));
                 }
                 entry.sentHighWatermark = it.highWatermark();
                 entry.sentLogStartOffset = it.logStartOffset();

@@ -16,9 +16,12 @@ public final class ExpiredTag {
 
     private ExpiredTag() {}
 
+    /// Adds nothing for 0.
     public static void put(PartitionData data, long offset) {
-        data.addUnknownTaggedField(
-                TAG, ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
+        if (offset > 0) {
+            data.addUnknownTaggedField(
+                    TAG, ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
+        }
     }
 
     /// 0 if the response has none.
