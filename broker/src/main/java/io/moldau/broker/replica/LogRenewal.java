@@ -1,19 +1,13 @@
 package io.moldau.broker.replica;
 
-import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
-import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.dir.CorruptLog;
 import io.moldau.log.dir.LogDirs;
-import io.moldau.log.storage.StorageException;
-import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class LogRenewal {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
-
-    /// The metadata may be behind, or may yet be restored.
-    private static final long UNKNOWN_PARTITION_WAIT_MS = TimeUnit.DAYS.toMillis(7);
 
     /// What there is to do for a replica without a usable log.
     enum Step {
@@ -68,7 +59,7 @@ public final class LogRenewal {
                 && partition.replicas().stream().anyMatch(id -> id != localId && active.test(id));
     }
 
-    private static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
+    static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
         return partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
     }
 
@@ -76,7 +67,7 @@ public final class LogRenewal {
     private final PartitionRegistry partitions;
     private final DirectoryAssignments assignments;
     private final RecoveryGate gate;
-    private final Time time;
+    private final SetAsideLogs setAside;
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> copying = ConcurrentHashMap.newKeySet();
 
@@ -85,12 +76,13 @@ public final class LogRenewal {
             PartitionRegistry partitions,
             DirectoryAssignments assignments,
             RecoveryGate gate,
+            Hazards hazards,
             Time time) {
         this.logs = logs;
         this.partitions = partitions;
         this.assignments = assignments;
         this.gate = gate;
-        this.time = time;
+        this.setAside = new SetAsideLogs(logs, partitions, hazards, time);
     }
 
     /// Goes one step on with each such replica.
@@ -120,49 +112,7 @@ public final class LogRenewal {
             copying.remove(partition);
             assignments.found(partition);
         }
-        for (CorruptLog corrupt : logs.corruptLogs().pending()) {
-            try {
-                decide(corrupt);
-            } catch (ApiException | StorageException e) {
-                LOG.debug("The new log cannot be read either partition={}", corrupt.partition(), e);
-            }
-        }
-    }
-
-    /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
-    private void decide(CorruptLog corrupt) {
-        MetadataImage image = partitions.image();
-        TopicImage topic = corrupt.topicId().equals(Uuid.ZERO)
-                ? image.topics().topic(corrupt.partition().topic())
-                : image.topics().topic(corrupt.topicId());
-        int index = corrupt.partition().partition();
-        PartitionRegistration registration = topic == null ? null : topic.partition(index);
-        int localId = partitions.localId();
-        if (image.trash().contains(corrupt.topicId())) {
-            // An undelete continues the copy. The trash itself is purged when space is short.
-            if (logs.corruptLogs().isSpaceNeeded(corrupt)) {
-                logs.corruptLogs().release(corrupt);
-            }
-        } else if (topic == null || registration == null) {
-            if (image.history().deletedTopics().contains(corrupt.topicId())) {
-                logs.corruptLogs().release(corrupt);
-            } else if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
-                logs.corruptLogs().keep(corrupt);
-            }
-        } else if (registration.isr().contains(localId) && registration.leaderEpoch() >= corrupt.leaderEpoch()) {
-            if (partitions.get(new TopicPartition(topic.name(), index))
-                    instanceof HostedPartition.Online(Partition replica)) {
-                if (corrupt.isContainedIn(replica.log())) {
-                    logs.corruptLogs().release(corrupt);
-                } else {
-                    logs.corruptLogs().keep(corrupt);
-                }
-            }
-        } else if (othersHaveAll(registration, localId, image.cluster()::isActive)
-                && (logs.corruptLogs().isSpaceNeeded(corrupt)
-                        || !registration.replicas().contains(localId))) {
-            logs.corruptLogs().release(corrupt);
-        }
+        setAside.look();
     }
 
     private void renew(PartitionLog log) {

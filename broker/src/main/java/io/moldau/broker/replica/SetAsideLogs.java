@@ -1,0 +1,126 @@
+package io.moldau.broker.replica;
+
+import io.moldau.common.ApiException;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.common.time.Time;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.dir.CorruptLog;
+import io.moldau.log.dir.CorruptLogs;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.storage.StorageException;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides whether the logs that [LogRenewal] has set aside may be deleted, and reports those whose replacement has
+/// stalled. Called periodically by one thread that may wait for the disk.
+final class SetAsideLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
+
+    /// The metadata may be behind, or may yet be restored.
+    private static final long UNKNOWN_PARTITION_WAIT_MS = TimeUnit.DAYS.toMillis(7);
+
+    private static final long STALLED_MINUTES = 5;
+
+    /// Where the new log has ended since then.
+    private record Progress(long endOffset, long sinceNanos) {}
+
+    private final LogDirs logs;
+    private final CorruptLogs folders;
+    private final PartitionRegistry partitions;
+    private final Hazards hazards;
+    private final Time time;
+    private final Map<CorruptLog, Progress> progress = new HashMap<>();
+
+    SetAsideLogs(LogDirs logs, PartitionRegistry partitions, Hazards hazards, Time time) {
+        this.logs = logs;
+        this.folders = logs.corruptLogs();
+        this.partitions = partitions;
+        this.hazards = hazards;
+        this.time = time;
+    }
+
+    void look() {
+        for (CorruptLog corrupt : folders.pending()) {
+            try {
+                decide(corrupt);
+            } catch (ApiException | StorageException e) {
+                LOG.debug("The new log cannot be read either partition={}", corrupt.partition(), e);
+            }
+        }
+        List<CorruptLog> pending = folders.pending();
+        for (CorruptLog decided : List.copyOf(progress.keySet())) {
+            if (!pending.contains(decided)) {
+                progress.remove(decided);
+                hazards.clear(Hazard.STRAY_LOGS, decided.path().toString());
+            }
+        }
+        pending.forEach(this::reportIfStalled);
+    }
+
+    /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
+    private void decide(CorruptLog corrupt) {
+        MetadataImage image = partitions.image();
+        TopicImage topic = corrupt.topicId().equals(Uuid.ZERO)
+                ? image.topics().topic(corrupt.partition().topic())
+                : image.topics().topic(corrupt.topicId());
+        int index = corrupt.partition().partition();
+        PartitionRegistration registration = topic == null ? null : topic.partition(index);
+        int localId = partitions.localId();
+        if (image.trash().contains(corrupt.topicId())) {
+            // An undelete continues the copy. The trash itself is purged when space is short.
+            if (folders.isSpaceNeeded(corrupt)) {
+                folders.release(corrupt);
+            }
+        } else if (topic == null || registration == null) {
+            if (image.history().deletedTopics().contains(corrupt.topicId())) {
+                folders.release(corrupt);
+            } else if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
+                folders.keep(corrupt);
+            }
+        } else if (registration.isr().contains(localId) && registration.leaderEpoch() >= corrupt.leaderEpoch()) {
+            if (partitions.get(new TopicPartition(topic.name(), index))
+                    instanceof HostedPartition.Online(Partition replica)) {
+                if (corrupt.isContainedIn(replica.log())) {
+                    folders.release(corrupt);
+                } else {
+                    folders.keep(corrupt);
+                }
+            }
+        } else if (LogRenewal.othersHaveAll(registration, localId, image.cluster()::isActive)
+                && (folders.isSpaceNeeded(corrupt) || !registration.replicas().contains(localId))) {
+            folders.release(corrupt);
+        }
+    }
+
+    private void reportIfStalled(CorruptLog corrupt) {
+        PartitionLog log = logs.get(corrupt.partition());
+        long end = log == null || log.isInDoubt() ? -1 : log.logEndOffset();
+        long now = time.nanoseconds();
+        Progress last = progress.get(corrupt);
+        if (last == null
+                || last.endOffset() != end
+                || partitions.image().trash().contains(corrupt.topicId())) {
+            progress.put(corrupt, new Progress(end, now));
+            hazards.clear(Hazard.STRAY_LOGS, corrupt.path().toString());
+        } else if (now - last.sinceNanos() >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES)) {
+            hazards.raise(
+                    Hazard.STRAY_LOGS,
+                    corrupt.path().toString(),
+                    "The log of " + corrupt.partition() + " was set aside in " + corrupt.path()
+                            + ", and its new copy has not advanced for " + STALLED_MINUTES + " minutes. Check the"
+                            + " leader with 'moldau explain partition'. If the leader's records are lost or corrupt,"
+                            + " this folder may hold their only intact copy: back it up.");
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.moldau.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazard;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataProvenance;
+import io.moldau.metadata.image.loader.LoaderManifest;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.TopicRecord;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Broker 1 has set aside a log with two committed records, and broker 2 is down.
+class SetAsideLogsTest {
+
+    private static final Uuid TOPIC = new Uuid(4, 4);
+    private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+    private static final int NO_LEADER = PartitionRegistration.NO_LEADER;
+
+    private final MockTime time = new MockTime();
+    private final Hazards hazards = new Hazards();
+    private final FaultHandler.Recording faults = new FaultHandler.Recording();
+    private MetadataImage image = MetadataImage.EMPTY;
+    private LogDirs logs;
+    private PartitionRegistry partitions;
+    private PartitionChangesPublisher changes;
+    private SetAsideLogs setAside;
+    private int epoch;
+
+    @BeforeEach
+    void setAside() throws IOException {
+        var random = new Random(1);
+        logs = LogDirs.open(
+                List.of(Path.of("/data")),
+                new SimulatedStorage(time, random),
+                time,
+                LogDirsConfig.defaults(random),
+                LogMetrics.NONE);
+        partitions = new PartitionRegistry(
+                1,
+                logs,
+                () -> image,
+                time,
+                new TailCache(new HeapMemory(), 1 << 20, 1 << 16),
+                faults,
+                Replication.NONE);
+        changes = new PartitionChangesPublisher(partitions, (of, topic) -> new TopicSettings(LogConfig.DEFAULTS, 1));
+        setAside = new SetAsideLogs(logs, partitions, hazards, time);
+        publish(MetadataRecords.of(TopicRecord.newBuilder()
+                .setName("t")
+                .setTopicId(MetadataRecords.id(TOPIC))
+                .build()));
+        change(1, List.of(1), List.of());
+        append();
+        append().setHighWatermark(2);
+        partitions.forget(PARTITION);
+        assertThat(logs.setAsideCorrupt(PARTITION, epoch)).isNotNull();
+        change(NO_LEADER, List.of(), List.of(2));
+    }
+
+    /// A record of the first leader epoch.
+    private PartitionLog append() {
+        PartitionLog log = Objects.requireNonNull(logs.get(PARTITION));
+        log.appendAsLeader(
+                new BatchBuilder().append(1, null, new byte[10]).build(), 1, AppendOrigin.CLIENT, time.milliseconds());
+        return log;
+    }
+
+    @AfterEach
+    void close() {
+        partitions.close();
+        logs.close();
+        assertThat(faults.faults()).isEmpty();
+    }
+
+    private void change(int leader, List<Integer> isr, List<Integer> elr) {
+        epoch++;
+        var partition = new PartitionRegistration(
+                List.of(1, 2),
+                List.of(Uuid.ZERO, Uuid.ZERO),
+                isr,
+                List.of(),
+                List.of(),
+                elr,
+                List.of(),
+                leader,
+                LeaderRecoveryState.RECOVERED,
+                epoch,
+                epoch);
+        publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
+    }
+
+    private void publish(MetadataRecord record) {
+        var delta = new MetadataDelta(image);
+        delta.replay(record);
+        image = delta.apply(new MetadataProvenance(image.offset() + 1, 1, 0));
+        var manifest = new LoaderManifest.LogDelta(image.provenance(), 1, 0);
+        changes.onMetadataUpdate(delta, image, manifest);
+    }
+
+    private void lookAfterMinutes(long minutes) {
+        time.advanceMillis(TimeUnit.MINUTES.toMillis(minutes));
+        setAside.look();
+    }
+
+    @Test
+    void aStalledCopyIsReportedAndItsFolderStaysForAnyTime() {
+        lookAfterMinutes(0);
+        lookAfterMinutes(4);
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
+        lookAfterMinutes(100_000);
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isOne();
+
+        append();
+        lookAfterMinutes(0);
+
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
+        assertThat(logs.corruptLogs().pending()).hasSize(1);
+    }
+
+    @Test
+    void aCompleteCopyReleasesTheFolderAndEndsTheReport() {
+        append();
+        append();
+        lookAfterMinutes(0);
+        lookAfterMinutes(5);
+
+        change(1, List.of(1), List.of());
+        lookAfterMinutes(0);
+
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
+        assertThat(logs.corruptLogs().pending()).isEmpty();
+        assertThat(logs.strays().values()).allMatch(List::isEmpty);
+    }
+
+    @Test
+    void aPartialCopyThatIsElectedMakesTheFolderAStrayLog() {
+        append();
+
+        change(1, List.of(1), List.of());
+        lookAfterMinutes(0);
+
+        assertThat(logs.strays().get(Path.of("/data"))).hasSize(1);
+    }
+}
