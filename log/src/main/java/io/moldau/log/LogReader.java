@@ -67,14 +67,12 @@ final class LogReader {
             }
             home.checkOnline();
             try {
-                boolean distrusts = verify
-                        || environment
-                                .repeatedReads()
-                                .isSuspicious(
-                                        home.topicPartition().hashCode(),
-                                        offset,
-                                        environment.time().nanoseconds());
-                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty, distrusts);
+                var slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty, verify);
+                // A reader that got nothing has a reason to come again.
+                if (!verify && slice != null && slice.sizeInBytes() > 0 && isSuspicious(offset)) {
+                    slice.release();
+                    slice = slice(current, offset, maxBytes, bound, atLeastOneBatch, skipsEmpty, true);
+                }
                 if (slice != null) {
                     return new ReadOutcome.Slice(slice);
                 }
@@ -89,6 +87,15 @@ final class LogReader {
             }
             // The segment went while we were looking: look again at what is there now.
         }
+    }
+
+    private boolean isSuspicious(long offset) {
+        return environment
+                .repeatedReads()
+                .isSuspicious(
+                        home.topicPartition().hashCode(),
+                        offset,
+                        environment.time().nanoseconds());
     }
 
     /// A read that overlaps the deletion of its log can miss a file, which is not a disk failure.

@@ -1,11 +1,14 @@
 package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
+import io.moldau.log.LogSlice;
+import io.moldau.log.ReadOutcome;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
@@ -114,6 +117,28 @@ class MendingTest {
         }
         assertThat(LogFixture.batches(damaged.fixture.reopen())).hasSize(damaged.written.size());
         assertThat(damaged.refused()).isEmpty();
+    }
+
+    @Test
+    void onlyRepeatedReadsThatReturnRecordsAreVerified() throws IOException {
+        var damaged = DamagedLog.contiguous(new Random(1));
+        damaged.storage.flipBit(
+                SegmentFiles.path(DamagedLog.PARTITION, 0, SegmentFiles.LOG), RecordBatch.HEADER_SIZE * 8L);
+        for (int i = 0; i < 5; i++) {
+            readFirstBatch(damaged, false);
+        }
+        readFirstBatch(damaged, true);
+        readFirstBatch(damaged, true);
+        assertThat(damaged.log().damages()).isEmpty();
+
+        assertThatThrownBy(() -> readFirstBatch(damaged, true)).hasMessageContaining("wrong checksum");
+    }
+
+    private static void readFirstBatch(DamagedLog damaged, boolean atLeastOneBatch) {
+        damaged.time.advanceMillis(1_000);
+        if (damaged.log().read(0, 0, Long.MAX_VALUE, atLeastOneBatch) instanceof ReadOutcome.Slice(LogSlice slice)) {
+            slice.release();
+        }
     }
 
     @Test
