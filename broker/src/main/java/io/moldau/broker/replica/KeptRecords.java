@@ -116,7 +116,8 @@ public final class KeptRecords implements TruncationGuard {
                                                 : "")
                                         + ". Read the segment files with 'moldau log dump', produce again what you need, then remove the folder."
                                         + " In a compacted topic the leader may only have compacted them away: do not produce a value that a newer one has replaced."
-                                        + " After an unclean election, replicas of such a topic can differ for these keys until each is written or deleted again."),
+                                        + " After an unclean election, replicas of such a topic can differ for these keys, and those of"
+                                        + " a transaction whose marker is in the folder, until each is written or deleted again."),
                         () -> hazards.clear(Hazard.COMMITTED_RECORDS_AT_RISK, COPIES));
     }
 }
