@@ -12,7 +12,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +20,17 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +40,9 @@ class DamagedReplicaTest {
 
     private static final int PARTITIONS = 3;
     private static final int DAMAGED = 2;
+
+    /// Records for several fetches.
+    private static final int LARGE = 50_000;
 
     @TempDir
     private Path data;
@@ -118,34 +124,91 @@ class DamagedReplicaTest {
 
     @Test
     void aCorruptLogIsKeptIfTheSourceOfItsCopyIsLost() throws Exception {
-        var partition = new TopicPartition("alone", 0);
-        TestCluster cluster = TestCluster.combined(data, 3);
-        try (cluster) {
-            cluster.start();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                    var producer = producer(cluster)) {
-                var topic = new NewTopic("alone", Map.of(0, List.of(1, DAMAGED)))
-                        .configs(Map.of("unclean.leader.election.enable", "true"));
-                admin.createTopics(List.of(topic)).all().get();
-                produce(producer, "alone", 30);
-            }
-            await(() -> Objects.requireNonNull(cluster.node(DAMAGED).logDirs().get(partition))
-                            .highWatermark()
-                    == 30);
-            // The state after a crash just as the copy began, and the source never returns.
-            cluster.node(DAMAGED).logDirs().setAsideCorrupt(partition, 0);
+        try (TestCluster cluster = slowlyThrottling();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            createLarge(cluster, admin, List.of(1, DAMAGED));
+            await(() -> log(cluster, DAMAGED) instanceof PartitionLog log && log.highWatermark() == LARGE);
+            throttleCopies(admin, 1);
             cluster.stop(DAMAGED);
+            try (var file = new RandomAccessFile(records("alone-0").toFile(), "rw")) {
+                file.setLength(file.length() - 1);
+            }
+            cluster.start();
+            await(() -> !cluster.node(DAMAGED).logDirs().corruptLogs().pending().isEmpty());
+            await(() -> log(cluster, DAMAGED) instanceof PartitionLog log && log.logEndOffset() > 0);
+
             cluster.stop(1);
-            cluster.begin(DAMAGED).awaitReady(Duration.ofSeconds(90));
+            Files.move(data.resolve("node-1/alone-0"), data.resolve("lost"));
+            cluster.start();
 
             await(() -> cluster.hazards(DAMAGED).count(Hazard.STRAY_LOGS) == 1);
-
             assertThat(cluster.node(DAMAGED).logDirs().corruptLogs().pending()).isEmpty();
             assertThat(setAside())
                     .singleElement()
-                    .satisfies(kept ->
-                            assertThat(kept.resolve("00000000000000000000.log")).isNotEmptyFile());
+                    .satisfies(kept -> assertThat(Files.size(kept.resolve("00000000000000000000.log")))
+                            .isGreaterThan(100L * LARGE));
         }
+    }
+
+    @Test
+    void aCopyInProgressContinuesWhenTheLeaderDropsMoreTombstones() throws Exception {
+        try (TestCluster cluster = slowlyThrottling();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            createLarge(cluster, admin, List.of(1));
+            throttleCopies(admin, 1);
+            admin.alterPartitionReassignments(Map.of(
+                            new org.apache.kafka.common.TopicPartition("alone", 0),
+                            Optional.of(new NewPartitionReassignment(List.of(1, DAMAGED)))))
+                    .all()
+                    .get();
+            await(() -> log(cluster, DAMAGED) instanceof PartitionLog log && log.logEndOffset() > 0);
+
+            Objects.requireNonNull(log(cluster, 1)).raiseExpiredBelow(LARGE);
+            throttleCopies(admin, Integer.MAX_VALUE);
+
+            await(() -> log(cluster, DAMAGED) instanceof PartitionLog log && log.logEndOffset() == LARGE);
+            assertThat(Objects.requireNonNull(log(cluster, DAMAGED)).expiredBelow())
+                    .isEqualTo(LARGE);
+            assertThat(setAside()).isEmpty();
+        }
+    }
+
+    /// A throttled copy gets one fetch, and the next one after hours.
+    private TestCluster slowlyThrottling() throws Exception {
+        return TestCluster.combined(data, 3)
+                .set(1, "replication.quota.window.size.seconds", "3600")
+                .start();
+    }
+
+    private static void createLarge(TestCluster cluster, Admin admin, List<Integer> replicas) throws Exception {
+        admin.createTopics(List.of(new NewTopic("alone", Map.of(0, replicas))))
+                .all()
+                .get();
+        try (var producer = producer(cluster)) {
+            produce(producer, "alone", LARGE);
+        }
+    }
+
+    private static void throttleCopies(Admin admin, int bytesPerSecond) throws Exception {
+        set(
+                admin,
+                new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                "leader.replication.throttled.rate",
+                Integer.toString(bytesPerSecond));
+        set(
+                admin,
+                new ConfigResource(ConfigResource.Type.TOPIC, "alone"),
+                "leader.replication.throttled.replicas",
+                "*");
+    }
+
+    private static void set(Admin admin, ConfigResource resource, String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
+    }
+
+    private static @Nullable PartitionLog log(TestCluster cluster, int broker) {
+        return cluster.node(broker).logDirs().get(new TopicPartition("alone", 0));
     }
 
     @Test
