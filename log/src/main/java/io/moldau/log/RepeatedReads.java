@@ -17,8 +17,9 @@ public final class RepeatedReads {
     /// Reads that are closer together count as one: those of the followers of one append, for example.
     private static final int MIN_TICKS_APART = 4;
 
-    /// Consumer groups that replay a log also repeat its offsets. They cause one check in 16 reads at most.
-    private static final int COUNT_BITS = 4;
+    /// The count wraps, because the earlier reads may have been before the corruption. Consumer groups that replay a
+    /// log also repeat its offsets, and cause one check in four reads at most.
+    private static final int COUNT_BITS = 2;
 
     private static final int COUNT_MASK = (1 << COUNT_BITS) - 1;
     private static final int TICK_MASK = -1 >>> COUNT_BITS;

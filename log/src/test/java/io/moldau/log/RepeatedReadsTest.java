@@ -32,12 +32,12 @@ class RepeatedReadsTest {
     }
 
     @Test
-    void groupsThatReplayALogCauseOneCheckInSixteenReads() {
+    void everyFourthReadOfAnOffsetIsVerifiedHoweverFarApartTheyAre() {
         int verified = 0;
         for (int group = 0; group < 32; group++) {
             verified += read(7, 60_000L * group) ? 1 : 0;
         }
-        assertThat(verified).isEqualTo(2);
+        assertThat(verified).isEqualTo(8);
     }
 
     @Test
