@@ -279,8 +279,8 @@ public final class LogCleaner {
             if (view == null) {
                 return upTo;
             }
-            // A power loss must not take a record whose older values are already gone.
-            log.flushInactive();
+            // A power loss must not take a record, or its commit marker, after its older values are gone.
+            log.flush();
             long began = time.nanoseconds();
             try {
                 var topic = log.config();

@@ -156,6 +156,22 @@ class LogCleanerTest {
     }
 
     @Test
+    void aValueIsDroppedOnlyAfterTheCommitMarkerOfItsSuccessorIsFsynced() {
+        write("a", "1");
+        write(new BatchBuilder().producer(7, (short) 0, 0).transactional(true), "a", "2");
+        log().roll();
+        end(7, true);
+        log().setHighWatermark(3);
+        assertThat(fixture.dirs().cleaner().cleanNext(CLEANER, CleaningPace.UNBOUNDED))
+                .isTrue();
+        assertThat(log().cleanedUpTo()).isEqualTo(2);
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(fixture.reopen().logEndOffset()).isEqualTo(3);
+    }
+
+    @Test
     void keepsTheNewestRecordOfEachKeyAtItsOffset() {
         write("a", "1");
         write("b", "2");
