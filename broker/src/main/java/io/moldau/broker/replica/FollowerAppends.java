@@ -46,6 +46,9 @@ final class FollowerAppends {
     /// Whether the balancer is adding this replica, and it is not in sync yet.
     private volatile boolean balancing;
 
+    /// Owned by the mailbox. By this node's metadata, which is newer than its registration; the leader's may not be.
+    private boolean inSync;
+
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
@@ -64,9 +67,8 @@ final class FollowerAppends {
     /// Inside the mailbox.
     void onRegistration(PartitionRegistration registration) {
         int localId = partition.services.localId();
-        balancing = registration.isBalancing()
-                && registration.addingReplicas().contains(localId)
-                && !registration.isr().contains(localId);
+        inSync = registration.isr().contains(localId);
+        balancing = registration.isBalancing() && registration.addingReplicas().contains(localId) && !inSync;
     }
 
     /// Inside the mailbox: this node begins to lead.
@@ -216,7 +218,7 @@ final class FollowerAppends {
     /// Any other log that ends this early was restored, or removed and assigned again. It may have deleted records.
     void followExpiry(FollowerTerm term, long expiredBelow, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            if (!copying && !isEmpty()) {
+            if (!inSync && !copying && !isEmpty()) {
                 log.setOutdated(true);
                 throw new ApiException(
                         Errors.OFFSET_OUT_OF_RANGE,

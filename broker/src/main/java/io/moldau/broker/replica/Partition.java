@@ -603,16 +603,11 @@ public final class Partition {
 
     // --- read ---
 
-    /// [PartitionLog#expiredBelow] if the follower may lack tombstones below it, else 0. One that is in sync lacks
-    /// none. An offset above the log end is left over from a copy that was elected before it was complete.
-    public long expiredBelowFor(int followerId, long fetchOffset) {
+    /// [PartitionLog#expiredBelow] if a follower at that offset may lack tombstones below it, else 0. An offset above
+    /// the log end is left over from a copy that was elected before it was complete.
+    public long expiredBelowFor(long fetchOffset) {
         long expired = log().expiredBelow();
-        return fetchOffset < expired
-                        && expired <= logEndOffset()
-                        && role() instanceof Role.Leader leader
-                        && !leader.state().isInSync(followerId)
-                ? expired
-                : 0;
+        return fetchOffset < expired && expired <= logEndOffset() ? expired : 0;
     }
 
     /// Whether bytes at this offset were appended so lately that reading them will not wait for the disk.

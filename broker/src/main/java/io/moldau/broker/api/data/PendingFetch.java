@@ -539,7 +539,7 @@ final class PendingFetch implements Runnable {
                         && context.apiVersion() >= ExpiredTag.LOWEST_VERSION
                         && entry.partition != null) {
                     // After the read, so that it covers every compaction that the records have been through.
-                    ExpiredTag.put(data, entry.partition.expiredBelowFor(terms.replicaId(), entry.fetchOffset));
+                    ExpiredTag.put(data, entry.partition.expiredBelowFor(entry.fetchOffset));
                 }
                 entry.sentHighWatermark = it.highWatermark();
                 entry.sentLogStartOffset = it.logStartOffset();
