@@ -1,11 +1,14 @@
 package io.moldau.broker.replica;
 
 import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -69,7 +72,9 @@ public final class LogRenewal {
     private final RecoveryGate gate;
     private final SetAsideLogs setAside;
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
-    private final Set<TopicPartition> copying = ConcurrentHashMap.newKeySet();
+
+    /// The replicas that are reported as lost, with the topic ids of their old logs.
+    private final Map<TopicPartition, Uuid> givenUp = new ConcurrentHashMap<>();
 
     public LogRenewal(
             LogDirs logs,
@@ -91,28 +96,51 @@ public final class LogRenewal {
             if (log.isOutdated() && step(log.topicPartition()) == Step.KEEP) {
                 // It is better than no log. The next fetch finds it outdated again.
                 log.setOutdated(false);
+                givenUp.remove(log.topicPartition());
                 assignments.found(log.topicPartition());
             } else if (log.isOutdated() || log.refusal() != null) {
                 renew(log);
             }
         }
-        for (TopicPartition partition : copying) {
-            PartitionRegistration registration = partitions.registration(partition);
-            if (registration != null
-                    && isSourceIncomplete(
-                            registration,
-                            partitions.localId(),
-                            partitions.image().cluster()::isActive)) {
-                LOG.warn("No complete replica is left to copy a log from partition={}", partition);
-            } else if (partitions.get(partition) instanceof HostedPartition.Online(Partition it) && !it.hasCaughtUp()) {
-                continue;
-            } else {
-                LOG.info("A replica has been copied again partition={}", partition);
+        givenUp.forEach((partition, topicId) -> {
+            if (hasEnded(partition, topicId)) {
+                givenUp.remove(partition);
+                assignments.found(partition);
             }
-            copying.remove(partition);
-            assignments.found(partition);
-        }
+        });
         setAside.look();
+    }
+
+    private boolean hasEnded(TopicPartition partition, Uuid topicId) {
+        TopicImage topic = partitions.image().topics().topic(partition.topic());
+        PartitionRegistration registration = topic == null ? null : topic.partition(partition.partition());
+        if (topic == null
+                || registration == null
+                || !registration.replicas().contains(partitions.localId())
+                || !(topicId.equals(Uuid.ZERO) || topicId.equals(topic.id()))) {
+            return true;
+        }
+        if (!(partitions.get(partition) instanceof HostedPartition.Online(Partition replica))
+                || replica.log().refusal() != null
+                || replica.log().isOutdated()) {
+            // The new log does not exist yet.
+            return false;
+        }
+        if (isSourceIncomplete(
+                registration, partitions.localId(), partitions.image().cluster()::isActive)) {
+            LOG.warn("No complete replica is left to copy a log from partition={}", partition);
+            return true;
+        }
+        if (replica.hasCaughtUp()) {
+            LOG.info("A replica has been copied again partition={}", partition);
+            return true;
+        }
+        return false;
+    }
+
+    private void giveUp(PartitionLog log) {
+        givenUp.put(log.topicPartition(), log.topicId());
+        assignments.lostLog(log.topicPartition());
     }
 
     private void renew(PartitionLog log) {
@@ -134,7 +162,7 @@ public final class LogRenewal {
             }
             case GIVE_UP_ROLE -> {
                 told.remove(partition);
-                assignments.lostLog(partition);
+                giveUp(log);
             }
             case WAIT -> {}
             case BEGIN_AGAIN -> gate.again(partition, () -> beginAgain(log));
@@ -160,10 +188,9 @@ public final class LogRenewal {
                 log.isOutdated() ? "an outdated" : "a corrupt",
                 partition,
                 log.isOutdated() ? "it lacks tombstones that the leader has dropped" : log.refusal());
-        assignments.lostLog(partition);
+        giveUp(log);
         partitions.forget(partition);
         logs.setAsideCorrupt(partition, registration.leaderEpoch());
-        copying.add(partition);
         return true;
     }
 }
