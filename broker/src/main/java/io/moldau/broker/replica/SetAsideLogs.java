@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,9 +72,7 @@ final class SetAsideLogs {
     /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
     private void decide(CorruptLog corrupt) {
         MetadataImage image = partitions.image();
-        TopicImage topic = corrupt.topicId().equals(Uuid.ZERO)
-                ? image.topics().topic(corrupt.partition().topic())
-                : image.topics().topic(corrupt.topicId());
+        TopicImage topic = topicOf(corrupt, image);
         int index = corrupt.partition().partition();
         PartitionRegistration registration = topic == null ? null : topic.partition(index);
         int localId = partitions.localId();
@@ -103,8 +102,18 @@ final class SetAsideLogs {
         }
     }
 
+    /// An undelete can change the name.
+    private static @Nullable TopicImage topicOf(CorruptLog corrupt, MetadataImage image) {
+        return corrupt.topicId().equals(Uuid.ZERO)
+                ? image.topics().topic(corrupt.partition().topic())
+                : image.topics().topic(corrupt.topicId());
+    }
+
     private void reportIfStalled(CorruptLog corrupt) {
-        PartitionLog log = logs.get(corrupt.partition());
+        TopicImage topic = topicOf(corrupt, partitions.image());
+        PartitionLog log = topic == null
+                ? null
+                : logs.get(new TopicPartition(topic.name(), corrupt.partition().partition()));
         long end = log == null || log.isInDoubt() ? -1 : log.logEndOffset();
         long now = time.nanoseconds();
         Progress last = progress.get(corrupt);
