@@ -211,29 +211,6 @@ class DamagedReplicaTest {
         return cluster.node(broker).logDirs().get(new TopicPartition("alone", 0));
     }
 
-    @Test
-    void aCorruptLogIsReleasedWhenItsTopicIsDeleted() throws Exception {
-        var partition = new TopicPartition("alone", 0);
-        try (TestCluster cluster = TestCluster.combined(data, 1)
-                        .set(1, "moldau.topic.trash.ms", "0")
-                        .start();
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                var producer = producer(cluster)) {
-            admin.createTopics(List.of(new NewTopic("alone", 1, (short) 1)))
-                    .all()
-                    .get();
-            produce(producer, "alone", 30);
-            var logs = cluster.node(1).logDirs();
-            // An epoch that the partition never reaches, so that only the deletion decides.
-            assertThat(logs.setAsideCorrupt(partition, 9)).isNotNull();
-
-            admin.deleteTopics(List.of("alone")).all().get();
-
-            await(() -> logs.corruptLogs().pending().isEmpty());
-            assertThat(logs.strays().values()).allMatch(List::isEmpty);
-        }
-    }
-
     private static KafkaProducer<byte[], byte[]> producer(TestCluster cluster) {
         return new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),

@@ -179,8 +179,7 @@ public final class LogRenewal {
     /// On the metadata loader's thread, so that nothing changes meanwhile.
     private boolean beginAgain(PartitionLog log) {
         TopicPartition partition = log.topicPartition();
-        PartitionRegistration registration = partitions.registration(partition);
-        if (registration == null || logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
+        if (logs.get(partition) != log || step(partition) != Step.BEGIN_AGAIN) {
             return false;
         }
         LOG.warn(
@@ -190,7 +189,7 @@ public final class LogRenewal {
                 log.isOutdated() ? "it lacks tombstones that the leader has dropped" : log.refusal());
         giveUp(log);
         partitions.forget(partition);
-        logs.setAsideCorrupt(partition, registration.leaderEpoch());
+        logs.setAsideCorrupt(partition);
         return true;
     }
 }

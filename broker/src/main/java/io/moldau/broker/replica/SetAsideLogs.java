@@ -87,7 +87,7 @@ final class SetAsideLogs {
             } else if (time.milliseconds() - corrupt.setAsideMs() >= UNKNOWN_PARTITION_WAIT_MS) {
                 folders.keep(corrupt);
             }
-        } else if (registration.isr().contains(localId) && registration.leaderEpoch() >= corrupt.leaderEpoch()) {
+        } else if (registration.isr().contains(localId)) {
             if (partitions.get(new TopicPartition(topic.name(), index))
                     instanceof HostedPartition.Online(Partition replica)) {
                 if (corrupt.isContainedIn(replica.log())) {

@@ -22,6 +22,7 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
@@ -79,7 +80,7 @@ class SetAsideLogsTest {
         append();
         append().setHighWatermark(2);
         partitions.forget(PARTITION);
-        assertThat(logs.setAsideCorrupt(PARTITION, epoch)).isNotNull();
+        assertThat(logs.setAsideCorrupt(PARTITION)).isNotNull();
         change(NO_LEADER, List.of(), List.of(2));
     }
 
@@ -154,6 +155,17 @@ class SetAsideLogsTest {
         lookAfterMinutes(0);
 
         assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
+        assertThat(logs.corruptLogs().pending()).isEmpty();
+        assertThat(logs.strays().values()).allMatch(List::isEmpty);
+    }
+
+    @Test
+    void deletingTheTopicReleasesTheFolder() {
+        publish(MetadataRecords.of(RemoveTopicRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(TOPIC))
+                .build()));
+        lookAfterMinutes(0);
+
         assertThat(logs.corruptLogs().pending()).isEmpty();
         assertThat(logs.strays().values()).allMatch(List::isEmpty);
     }

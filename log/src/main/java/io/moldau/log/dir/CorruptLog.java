@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// restart and need no space on a full disk.
 ///
 /// @param topicId [Uuid#ZERO] if the folder has none
-/// @param leaderEpoch of the partition when the log was set aside
-/// @param highWatermark of the log at that time
+/// @param leaderEpoch the latest one in the log, -1 if unknown. The partition may have an unclean leader already
+/// @param highWatermark of the log when it was set aside
 public record CorruptLog(
         Path path, TopicPartition partition, Uuid topicId, long setAsideMs, int leaderEpoch, long highWatermark) {
 

@@ -1,6 +1,9 @@
 package io.moldau.log.dir;
 
 import io.moldau.common.Uuid;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.epoch.LeaderEpochCheckpoint;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -39,6 +42,22 @@ public final class CorruptLogs {
 
     void add(CorruptLog log, LogDirectory directory) {
         pending.put(log, directory);
+    }
+
+    /// Of a log that cannot be opened. -1 if unknown, with which no new log is taken to contain its records.
+    int latestEpochOf(PartitionLog log) {
+        if (!log.isInDoubt()) {
+            return log.lastKnownEpoch();
+        }
+        Path file = log.directory().resolve(LeaderEpochCheckpoint.FILE_NAME);
+        try {
+            return LeaderEpochCheckpoint.parse(storage.readAll(file))
+                    .map(LeaderEpochHistory::latestEpoch)
+                    .orElse(-1);
+        } catch (IOException e) {
+            LOG.info("The leader epochs of a corrupt log cannot be read file={} cause={}", file, e.toString());
+            return -1;
+        }
     }
 
     /// Takes a folder that an earlier run left. One that cannot be read stays as it is.

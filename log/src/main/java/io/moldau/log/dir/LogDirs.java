@@ -594,7 +594,7 @@ public final class LogDirs implements AutoCloseable {
     /// Forgets a partition whose log cannot be opened. Its files are kept under another name, for a person to look at,
     /// until room is needed, a week has gone or it happens again.
     public void setAsideDamaged(TopicPartition partition) {
-        if (setAsideCorrupt(partition, -1) instanceof CorruptLog corrupt) {
+        if (setAsideCorrupt(partition) instanceof CorruptLog corrupt) {
             corruptLogs.release(corrupt);
         }
     }
@@ -607,7 +607,7 @@ public final class LogDirs implements AutoCloseable {
     /// Forgets a partition whose log cannot be opened, and keeps its files until they are released.
     ///
     /// @return null if it has no files in a directory that is online
-    public @Nullable CorruptLog setAsideCorrupt(TopicPartition partition, int leaderEpoch) {
+    public @Nullable CorruptLog setAsideCorrupt(TopicPartition partition) {
         var log = logs.remove(partition);
         if (log == null) {
             return null;
@@ -625,6 +625,7 @@ public final class LogDirs implements AutoCloseable {
             }
         }
         long highWatermark = log.lastKnownHighWatermark();
+        int leaderEpoch = corruptLogs.latestEpochOf(log);
         var kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
         if (kept == null) {
             return null;

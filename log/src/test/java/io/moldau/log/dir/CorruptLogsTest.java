@@ -28,8 +28,7 @@ class CorruptLogsTest {
     void setAside() {
         append(5, LogFixture.EPOCH);
         fixture.log().setHighWatermark(5);
-        corrupt = Objects.requireNonNull(
-                fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition(), LogFixture.EPOCH));
+        corrupt = Objects.requireNonNull(fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition()));
     }
 
     @Test
@@ -69,6 +68,21 @@ class CorruptLogsTest {
         append(10, LogFixture.EPOCH + 1);
 
         assertThat(corrupt.isContainedIn(fixture.log())).isFalse();
+    }
+
+    @Test
+    void itHasItsOwnLatestEpochAlsoAfterACrash() {
+        append(5, LogFixture.EPOCH + 1);
+        fixture.log().flush();
+        append(5, LogFixture.EPOCH + 1);
+        storage.killProcess();
+        time.advanceMillis(1);
+        fixture.reopen();
+
+        CorruptLog second = fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition());
+
+        assertThat(second).isNotNull().extracting(CorruptLog::leaderEpoch).isEqualTo(LogFixture.EPOCH + 1);
+        assertThat(corrupt.leaderEpoch()).isEqualTo(LogFixture.EPOCH);
     }
 
     private void append(int records, int epoch) {
