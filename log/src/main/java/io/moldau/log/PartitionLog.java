@@ -520,11 +520,6 @@ public final class PartitionLog implements ScrubbedLog {
         return content.highWatermark();
     }
 
-    /// The latest leader epoch without opening the files; -1 if a crash has left it unknown.
-    public int lastKnownEpoch() {
-        return content.state().view().latestEpoch();
-    }
-
     /// Takes note of the high watermark: for the checkpoint file, and because nothing at or behind it may be
     /// deleted.
     public void setHighWatermark(long offset) {

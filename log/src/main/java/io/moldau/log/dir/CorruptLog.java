@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// restart and need no space on a full disk.
 ///
 /// @param topicId [Uuid#ZERO] if the folder has none
-/// @param leaderEpoch the latest one in the log, -1 if unknown. The partition may have an unclean leader already
+/// @param leaderEpoch of the log's last committed record, -1 if unknown
 /// @param highWatermark of the log when it was set aside
 public record CorruptLog(
         Path path, TopicPartition partition, Uuid topicId, long setAsideMs, int leaderEpoch, long highWatermark) {
@@ -25,10 +25,12 @@ public record CorruptLog(
             Pattern.compile("(.+)-(\\d{1,9})\\.corrupt([0-9a-f]{16})([0-9a-f]{8})([0-9a-f]{16})-stray");
 
     /// Whether the new log has every record that was committed in this one, or has deleted it by retention. Records of
-    /// a later epoch at these offsets are other records.
+    /// another epoch at these offsets are other records.
     public boolean isContainedIn(PartitionLog log) {
         return log.view().localLogStartOffset() >= highWatermark
-                || (log.logEndOffset() >= highWatermark && log.epochForOffset(highWatermark - 1) <= leaderEpoch);
+                || (log.logEndOffset() >= highWatermark
+                        && leaderEpoch >= 0
+                        && log.epochForOffset(highWatermark - 1) == leaderEpoch);
     }
 
     static String name(TopicPartition partition, long nowMs, int leaderEpoch, long highWatermark) {

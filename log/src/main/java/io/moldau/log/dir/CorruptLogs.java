@@ -1,9 +1,9 @@
 package io.moldau.log.dir;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
-import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
@@ -44,15 +44,20 @@ public final class CorruptLogs {
         pending.put(log, directory);
     }
 
-    /// Of a log that cannot be opened. -1 if unknown, with which no new log is taken to contain its records.
-    int latestEpochOf(PartitionLog log) {
-        if (!log.isInDoubt()) {
-            return log.lastKnownEpoch();
+    /// -1 if unknown, with which no new log is taken to contain that record.
+    int epochAt(PartitionLog log, long offset) {
+        try {
+            return log.epochForOffset(offset);
+        } catch (ApiException refused) {
+            return storedEpochAt(log, offset);
         }
+    }
+
+    private int storedEpochAt(PartitionLog log, long offset) {
         Path file = log.directory().resolve(LeaderEpochCheckpoint.FILE_NAME);
         try {
             return LeaderEpochCheckpoint.parse(storage.readAll(file))
-                    .map(LeaderEpochHistory::latestEpoch)
+                    .map(epochs -> epochs.epochForOffset(offset))
                     .orElse(-1);
         } catch (IOException e) {
             LOG.info("The leader epochs of a corrupt log cannot be read file={} cause={}", file, e.toString());

@@ -625,7 +625,7 @@ public final class LogDirs implements AutoCloseable {
             }
         }
         long highWatermark = log.lastKnownHighWatermark();
-        int leaderEpoch = corruptLogs.latestEpochOf(log);
+        int leaderEpoch = corruptLogs.epochAt(log, highWatermark - 1);
         var kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
         if (kept == null) {
             return null;

@@ -14,6 +14,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CorruptLogsTest {
 
@@ -62,19 +64,23 @@ class CorruptLogsTest {
         assertThat(corrupt.isContainedIn(fixture.log())).isTrue();
     }
 
-    @Test
-    void recordsOfALaterLeaderAtItsOffsetsAreNotItsRecords() {
-        append(2, LogFixture.EPOCH);
-        append(10, LogFixture.EPOCH + 1);
+    @ParameterizedTest
+    @ValueSource(ints = {LogFixture.EPOCH - 1, LogFixture.EPOCH + 1})
+    void recordsOfAnotherLeaderAtItsOffsetsAreNotItsRecords(int epoch) {
+        append(2, LogFixture.EPOCH - 1);
+        append(10, epoch);
 
         assertThat(corrupt.isContainedIn(fixture.log())).isFalse();
     }
 
     @Test
-    void itHasItsOwnLatestEpochAlsoAfterACrash() {
+    void itHasTheEpochOfItsLastCommittedRecordAlsoAfterACrash() {
         append(5, LogFixture.EPOCH + 1);
+        fixture.log().setHighWatermark(5);
+        fixture.dirs().close();
+        fixture.reopen();
+        append(5, LogFixture.EPOCH + 2);
         fixture.log().flush();
-        append(5, LogFixture.EPOCH + 1);
         storage.killProcess();
         time.advanceMillis(1);
         fixture.reopen();
