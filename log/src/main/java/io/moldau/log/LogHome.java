@@ -215,10 +215,6 @@ final class LogHome {
     /// The log is about to be cut; offsets at or behind `offset` may be missing from now on.
     void beforeTruncation(long offset) throws IOException {
         place.journal().beforeTruncation(log, offset);
-        if (offset < expiredBelow) {
-            // Other records will have these offsets.
-            storeExpiredBelow(offset);
-        }
     }
 
     /// The log begins at `offset` from now on; durable on return.
@@ -285,6 +281,13 @@ final class LogHome {
     void raiseExpiredBelow(long offset) throws IOException {
         if (offset > expiredBelow) {
             beforeChange();
+            storeExpiredBelow(offset);
+        }
+    }
+
+    /// Other records will have the offsets from there on.
+    void lowerExpiredBelow(long offset) throws IOException {
+        if (offset < expiredBelow) {
             storeExpiredBelow(offset);
         }
     }

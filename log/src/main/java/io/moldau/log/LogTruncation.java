@@ -123,6 +123,7 @@ final class LogTruncation {
         home.prepare(() -> {
             home.beforeChange();
             home.beforeTruncation(end);
+            home.lowerExpiredBelow(end);
         });
     }
 
