@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.common.disk.FileFormat;
+import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,8 @@ public final class LogMoves {
             if (version.lookingAt()) {
                 FileFormat.LOG_MOVES.checkReadable(file, Integer.parseInt(version.group(1)));
             }
-            throw new IOException("'" + file + "' holds no number but '" + text + "'", e);
+            throw new CorruptLogException("'" + file + "' holds no number. Remove it if the partition has no folder in"
+                    + " another log directory of this broker, including offline ones");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.moldau.log.recovery;
 
-import io.moldau.common.disk.FileFormat;
 import io.moldau.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,23 +11,21 @@ import org.slf4j.LoggerFactory;
 /// The files in a partition's directory that hold one offset. Most partitions have none of them.
 public enum OffsetFile {
     /// See [SegmentGaps].
-    GAPS("moldau-gaps", FileFormat.SEGMENT_GAPS),
+    GAPS("moldau-gaps"),
     /// The offset after the last tombstone or transaction marker that compaction has dropped.
-    EXPIRED("moldau-expired", FileFormat.EXPIRED_TOMBSTONES);
+    EXPIRED("moldau-expired");
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);
-    private static final Pattern VERSION = Pattern.compile("version=(\\d{1,9})\n");
     private static final Pattern CONTENT = Pattern.compile("version=1\noffset=(\\d{1,18})\n");
 
     private final String fileName;
-    private final FileFormat format;
 
-    OffsetFile(String fileName, FileFormat format) {
+    OffsetFile(String fileName) {
         this.fileName = fileName;
-        this.format = format;
     }
 
-    /// 0 if the file is missing or corrupt.
+    /// 0 if the file is missing or corrupt. No checksum covers its version, so another version is corrupt too: the
+    /// directory's stamp excludes a newer release's files.
     public long read(LogStorage storage, Path directory) throws IOException {
         Path file = directory.resolve(fileName);
         if (!storage.exists(file)) {
@@ -38,10 +35,6 @@ public enum OffsetFile {
         var content = CONTENT.matcher(text);
         if (content.matches()) {
             return Long.parseLong(content.group(1));
-        }
-        var version = VERSION.matcher(text);
-        if (version.lookingAt()) {
-            format.checkReadable(file, Integer.parseInt(version.group(1)));
         }
         LOG.warn("Ignoring a corrupt file file={}", file);
         return 0;

@@ -118,6 +118,21 @@ class LogCleanerTest {
     }
 
     @Test
+    void aFlippedBitInTheVersionOfTheExpiryFileLeavesTheLogOnline() throws IOException {
+        write("a", "1");
+        log().raiseExpiredBelow(1);
+        storage.overwrite(
+                log().directory().resolve("moldau-expired"),
+                "version=3\noffset=1\n".getBytes(StandardCharsets.US_ASCII));
+
+        storage.killProcess();
+        fixture.reopen().open();
+
+        assertThat(log().logEndOffset()).isOne();
+        assertThat(log().expiredBelow()).isZero();
+    }
+
+    @Test
     void theOffsetOfTheLastDroppedTombstoneSurvivesAPowerLoss() throws IOException {
         write("a", null);
         write("b", "1");

@@ -159,6 +159,20 @@ class LogDirMovesTest {
     }
 
     @Test
+    void aCorruptCountOfMovesFailsOnlyTheMove() throws Exception {
+        var machine = new Machine(1);
+        machine.append("one");
+        machine.storage.replace(machine.log().directory().resolve("moldau-moves"), new byte[] {'q', '\n'}, true);
+
+        assertThatThrownBy(() -> machine.finish(machine.begin(SECOND)))
+                .isInstanceOf(ApiException.class)
+                .hasMessageContaining("moldau-moves' holds no number");
+
+        machine.append("two");
+        assertThat(values(machine.log())).containsExactly("one", "two");
+    }
+
+    @Test
     void aLogThatIsWrittenToMoves() throws Exception {
         var machine = new Machine(1);
         machine.config = LogConfig.DEFAULTS.toBuilder().segmentBytes(2_000).build();
