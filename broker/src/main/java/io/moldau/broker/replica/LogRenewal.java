@@ -15,8 +15,7 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has replicas copied anew whose log is so damaged that it cannot be opened, or is
-/// [outdated][PartitionLog#isOutdated].
+/// Copies a replica again whose log cannot be opened or is [outdated][PartitionLog#isOutdated].
 ///
 /// A member of the ISR counts as having every committed record, whatever became of its files. So the controller
 /// hears of the loss first, in the form it has for a failed log directory (KIP-858): the replica leads no more, is
@@ -62,7 +61,7 @@ public final class LogRenewal {
                 && partition.replicas().stream().anyMatch(id -> id != localId && active.test(id));
     }
 
-    static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
+    private static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
         return partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
     }
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,10 +97,19 @@ final class SetAsideLogs {
                     folders.keep(corrupt);
                 }
             }
-        } else if (LogRenewal.othersHaveAll(registration, localId, image.cluster()::isActive)
-                && (folders.isSpaceNeeded(corrupt) || !registration.replicas().contains(localId))) {
+        } else if (isExpendable(registration, localId, image.cluster()::isActive, folders.isSpaceNeeded(corrupt))) {
             folders.release(corrupt);
         }
+    }
+
+    /// Whether the old log may be deleted before this replica is in sync. Space takes two other copies, because one may
+    /// have a corrupt batch that nobody has read yet.
+    static boolean isExpendable(
+            PartitionRegistration partition, int localId, IntPredicate active, boolean isSpaceNeeded) {
+        long copies = partition.isr().stream()
+                .filter(id -> id != localId && active.test(id))
+                .count();
+        return partition.replicas().contains(localId) ? isSpaceNeeded && copies >= 2 : copies >= 1;
     }
 
     /// An undelete can change the name.
@@ -129,7 +139,8 @@ final class SetAsideLogs {
                     "The log of " + corrupt.partition() + " was set aside in " + corrupt.path()
                             + ", and its new copy has not advanced for " + STALLED_MINUTES + " minutes. Check the"
                             + " leader with 'moldau explain partition'. If the leader's records are lost or corrupt,"
-                            + " this folder may hold their only intact copy: back it up.");
+                            + " this folder may hold their only intact copy: back it up. If this disk is full, move the"
+                            + " folder to another one.");
         }
     }
 }

@@ -28,6 +28,7 @@ import io.moldau.testing.MockTime;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -101,9 +102,15 @@ class SetAsideLogsTest {
 
     private void change(int leader, List<Integer> isr, List<Integer> elr) {
         epoch++;
-        var partition = new PartitionRegistration(
-                List.of(1, 2),
-                List.of(Uuid.ZERO, Uuid.ZERO),
+        PartitionRegistration partition = registration(List.of(1, 2), leader, isr, elr);
+        publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
+    }
+
+    private PartitionRegistration registration(
+            List<Integer> replicas, int leader, List<Integer> isr, List<Integer> elr) {
+        return new PartitionRegistration(
+                replicas,
+                Collections.nCopies(replicas.size(), Uuid.ZERO),
                 isr,
                 List.of(),
                 List.of(),
@@ -113,7 +120,6 @@ class SetAsideLogsTest {
                 LeaderRecoveryState.RECOVERED,
                 epoch,
                 epoch);
-        publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
     }
 
     private void publish(MetadataRecord record) {
@@ -157,6 +163,25 @@ class SetAsideLogsTest {
         assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
         assertThat(logs.corruptLogs().pending()).isEmpty();
         assertThat(logs.strays().values()).allMatch(List::isEmpty);
+    }
+
+    @Test
+    void aShortDiskReleasesTheFolderOnlyIfTwoOtherReplicasAreInSyncAndRunning() {
+        PartitionRegistration one = registration(List.of(1, 2, 3), 2, List.of(2), List.of());
+        PartitionRegistration two = registration(List.of(1, 2, 3), 2, List.of(2, 3), List.of());
+
+        assertThat(SetAsideLogs.isExpendable(two, 1, _ -> true, true)).isTrue();
+        assertThat(SetAsideLogs.isExpendable(two, 1, _ -> true, false)).isFalse();
+        assertThat(SetAsideLogs.isExpendable(two, 1, id -> id != 3, true)).isFalse();
+        assertThat(SetAsideLogs.isExpendable(one, 1, _ -> true, true)).isFalse();
+    }
+
+    @Test
+    void theFolderOfARemovedReplicaIsReleasedOnceAnotherIsInSyncAndRunning() {
+        PartitionRegistration removed = registration(List.of(2), 2, List.of(2), List.of());
+
+        assertThat(SetAsideLogs.isExpendable(removed, 1, _ -> true, false)).isTrue();
+        assertThat(SetAsideLogs.isExpendable(removed, 1, _ -> false, true)).isFalse();
     }
 
     @Test
