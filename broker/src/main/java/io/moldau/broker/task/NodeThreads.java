@@ -92,7 +92,7 @@ public final class NodeThreads implements BackgroundTasks {
         repeat(maintenance, TimeUnit.MILLISECONDS.toNanos(intervalMs), () -> {
             try {
                 work.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 faults.handle(what, e);
             }
         });

@@ -38,7 +38,7 @@ final class WorkerThread implements Worker {
             while (waitNanos != Task.DONE && pause(waitNanos)) {
                 waitNanos = task.step(this::pause);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             faults.handle(what, e);
         }
     }

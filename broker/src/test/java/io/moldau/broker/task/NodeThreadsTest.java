@@ -2,9 +2,33 @@ package io.moldau.broker.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.common.FaultHandler;
+import io.moldau.common.FaultHandler.Recording.Fault;
+import io.moldau.common.time.SystemTime;
+import io.moldau.testing.Await;
 import org.junit.jupiter.api.Test;
 
 class NodeThreadsTest {
+
+    @Test
+    void anErrorInAWorkerOrInPeriodicWorkIsAFault() throws Exception {
+        var faults = new FaultHandler.Recording();
+        try (var closings = new Closings()) {
+            var threads = new NodeThreads(closings, 1, new SystemTime(), faults);
+
+            closings.add("worker", threads.start("worker", "compaction", _ -> {
+                throw new StackOverflowError();
+            }));
+            threads.every(1, "retention", () -> {
+                throw new StackOverflowError();
+            });
+
+            Await.until(
+                    "both are reported",
+                    () -> faults.faults().stream().map(Fault::where).distinct().count() == 2);
+        }
+        assertThat(faults.faults()).allMatch(it -> it.cause() instanceof StackOverflowError);
+    }
 
     @Test
     void periodicWorkSharesWakeUpsAndPausesForHalfAnInterval() {
