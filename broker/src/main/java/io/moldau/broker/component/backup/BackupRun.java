@@ -366,8 +366,12 @@ public final class BackupRun {
         return offset + "-" + names++ + "-" + checkpoint.run();
     }
 
+    /// An attempt ends at the first such topic, so it does not count against the limits.
     void noteCompacted(String topic) {
-        foundCompacted.add(topic);
+        if (foundCompacted.add(topic)) {
+            attempts--;
+            idleAttempts = 0;
+        }
     }
 
     /// @param resumable the chain, if another attempt may continue it

@@ -23,15 +23,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `__consumer_offsets` is compacted all the time while backups are taken.
+/// Backups of logs that are compacted meanwhile, or were compacted earlier.
 @RunsIn(Part.BACKUP)
 class CompactionBackupIT {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -86,18 +93,57 @@ class CompactionBackupIT {
         }
     }
 
+    @Test
+    void theFirstBackupOfManyTopicsThatWereOnceCompactedSucceeds() throws Exception {
+        List<String> topics = IntStream.range(0, 25).mapToObj(i -> "t" + i).toList();
+        try (var _ = start("original");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers));
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", servers),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            for (String topic : topics) {
+                var compacted = new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"));
+                admin.createTopics(List.of(compacted)).all().get();
+                producer.send(new ProducerRecord<>(topic, "key", "replaced")).get();
+            }
+            Await.until("every topic is compacted", Duration.ofSeconds(60), () -> {
+                boolean pending = false;
+                for (String topic : topics) {
+                    producer.send(new ProducerRecord<>(topic, "key", "current")).get();
+                    pending |= logContains(topic, "replaced");
+                }
+                return !pending;
+            });
+            var delete = new AlterConfigOp(new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.SET);
+            for (String topic : topics) {
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(delete)))
+                        .all()
+                        .get();
+            }
+
+            assertThat(Ran.command("backup", "create", "-b", servers).succeeded())
+                    .contains("The newest cut");
+        }
+    }
+
     private boolean logNamesDeletedGroup() throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("original/__consumer_offsets-0"))) {
+        return logContains("__consumer_offsets", DELETED);
+    }
+
+    private boolean logContains(String topic, String text) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("original/" + topic + "-0"))) {
             // A segment that a compaction has just written is called .log.swap.
             for (Path file : files.filter(it -> it.toString().matches(".*\\.log(\\.swap)?"))
                     .toList()) {
-                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(DELETED)) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
                     return true;
                 }
             }
             return false;
         } catch (NoSuchFileException e) {
-            return logNamesDeletedGroup();
+            return logContains(topic, text);
         }
     }
 
