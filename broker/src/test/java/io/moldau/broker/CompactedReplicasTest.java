@@ -9,6 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogCleaner;
+import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.Await;
@@ -163,6 +164,46 @@ class CompactedReplicasTest {
     }
 
     @Test
+    void aRepairWaitsUntilARestoredReplicaHasCompactedTheDeletedValues() throws Exception {
+        Path volume = log(FOLLOWER).logDir();
+        Path snapshot = data.resolve("snapshot");
+        cluster.stop(FOLLOWER);
+        copy(volume, snapshot);
+        restart();
+        Await.until(
+                "the tombstone is dropped",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
+        cluster.stop(FOLLOWER);
+        Files.move(volume, data.resolve("replaced"));
+        Files.move(snapshot, volume);
+        restart();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            Await.until(
+                    "it is in sync",
+                    () -> log(FOLLOWER).highWatermark() == log(LEADER).logEndOffset()
+                            && admin.describeTopics(List.of("t"))
+                                            .allTopicNames()
+                                            .get()
+                                            .get("t")
+                                            .partitions()
+                                            .getFirst()
+                                            .isr()
+                                            .size()
+                                    == 2);
+        }
+        assertThat(records(FOLLOWER)).contains("deleted-value");
+        corruptLast(LEADER, "first-value");
+
+        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(LEADER))).isPositive();
+
+        // The follower has one segment, so it has nothing to compact unless the repair requests it.
+        await(() -> log(LEADER).damages().isEmpty() || cleanNext(FOLLOWER));
+        assertThat(log(LEADER).damages()).noneMatch(Damage::hopeless);
+        await(() -> log(LEADER).damages().isEmpty());
+        assertThat(records(LEADER)).contains("first-value").doesNotContain("deleted-value");
+    }
+
+    @Test
     void aRepairDoesNotRestoreAbortedRecordsThatWereCompactedAway() throws Exception {
         abort("kept", "aborted-value");
         produce("after", "after-value");
@@ -267,6 +308,10 @@ class CompactedReplicasTest {
         produce("filler", "filler");
         await(() -> log(broker).highWatermark() == log(LEADER).logEndOffset());
         log(broker).roll();
+        return cleanNext(broker);
+    }
+
+    private boolean cleanNext(int broker) {
         return cleaner(broker).cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
     }
 

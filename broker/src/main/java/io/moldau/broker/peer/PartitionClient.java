@@ -1,5 +1,6 @@
 package io.moldau.broker.peer;
 
+import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
@@ -30,8 +31,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
 /// Writes and reads partitions as a client does, for the node's own features: Produce, Fetch and ListOffsets, sent to
 /// the leader that the metadata names. Thread-safe.
@@ -183,7 +184,7 @@ public final class PartitionClient {
         CompletableFuture<Map<TopicPartition, ListedOffset>> all = CompletableFuture.completedFuture(new HashMap<>());
         for (var led : byLeader.entrySet()) {
             all = all.thenCombine(
-                    listOffsets(led.getKey(), led.getValue(), timestampMs, CONSUMER, _ -> NO_EPOCH), (known, more) -> {
+                    listOffsets(led.getKey(), led.getValue(), timestampMs, CONSUMER, (_, _) -> {}), (known, more) -> {
                         known.putAll(more);
                         return known;
                     });
@@ -201,7 +202,21 @@ public final class PartitionClient {
                 leaderEpochs.keySet(),
                 COMPACTED,
                 DEBUGGING_REPLICA_ID,
-                partition -> leaderEpochs.getOrDefault(partition, NO_EPOCH));
+                (partition, entry) -> entry.setCurrentLeaderEpoch(leaderEpochs.getOrDefault(partition, NO_EPOCH)));
+    }
+
+    /// The offset below which no tombstone of the broker's replica still has its values. If that is below
+    /// `expiredBelow`, the broker starts a compaction.
+    public CompletableFuture<ListedOffset> requestCompaction(
+            int broker, TopicPartition partition, int leaderEpoch, long expiredBelow) {
+        return listOffsets(
+                        broker,
+                        List.of(partition),
+                        COMPACTED,
+                        DEBUGGING_REPLICA_ID,
+                        (_, entry) -> ExpiredTag.put(entry.setCurrentLeaderEpoch(leaderEpoch), expiredBelow))
+                .thenApply(
+                        offsets -> offsets.getOrDefault(partition, new ListedOffset(Errors.UNKNOWN_SERVER_ERROR, -1)));
     }
 
     private CompletableFuture<Map<TopicPartition, ListedOffset>> listOffsets(
@@ -209,15 +224,17 @@ public final class PartitionClient {
             Collection<TopicPartition> partitions,
             long timestampMs,
             int replicaId,
-            ToIntFunction<TopicPartition> leaderEpoch) {
+            BiConsumer<TopicPartition, ListOffsetsPartition> complete) {
         Map<String, ListOffsetsTopic> topics = new TreeMap<>();
         for (TopicPartition partition : partitions) {
+            var entry = new ListOffsetsPartition()
+                    .setPartitionIndex(partition.partition())
+                    .setCurrentLeaderEpoch(NO_EPOCH)
+                    .setTimestamp(timestampMs);
+            complete.accept(partition, entry);
             topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
-                    .add(new ListOffsetsPartition()
-                            .setPartitionIndex(partition.partition())
-                            .setCurrentLeaderEpoch(leaderEpoch.applyAsInt(partition))
-                            .setTimestamp(timestampMs));
+                    .add(entry);
         }
         var request = new ListOffsetsRequestData().setReplicaId(replicaId).setTopics(List.copyOf(topics.values()));
         return send(broker, LIST_OFFSETS_VERSION, request, timeoutMs)

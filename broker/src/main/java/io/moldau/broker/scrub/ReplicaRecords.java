@@ -2,6 +2,8 @@ package io.moldau.broker.scrub;
 
 import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
+import io.moldau.broker.peer.PartitionClient.ListedOffset;
+import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.log.PartitionLog;
@@ -16,6 +18,7 @@ import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,14 +66,22 @@ public final class ReplicaRecords implements SoundRecords {
         var brokers = new LinkedHashSet<Integer>();
         brokers.add(partition.leader());
         brokers.addAll(partition.isr());
+        String postponed = null;
         for (int broker : brokers) {
             BrokerRegistration registration = now.cluster().broker(broker);
             if (broker == localId || registration == null || registration.fenced()) {
                 continue;
             }
+            // First, as the broker may compact between the two requests.
+            String obstacle = checkCompaction(log, broker, partition.leaderEpoch(), offset);
             ByteBuffer batches = fetch(log, broker, offset, upTo);
-            if (batches != null) {
+            if (batches != null && obstacle == null) {
                 return batches;
+            }
+            if (batches != null) {
+                release();
+                postponed = obstacle;
+                continue;
             }
             LOG.info(
                     "A replica cannot supply records to repair a corrupt segment partition={} broker={}" + " offset={}",
@@ -78,7 +89,35 @@ public final class ReplicaRecords implements SoundRecords {
                     broker,
                     offset);
         }
+        if (postponed != null) {
+            // Not null, with which readers would be advised to skip records that exist.
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, postponed);
+        }
         return null;
+    }
+
+    /// A restored replica may still have values whose tombstones this log has dropped. No compaction here would remove
+    /// them again.
+    ///
+    /// @return why the broker's records cannot be used yet, null if they can
+    private @Nullable String checkCompaction(SegmentedLog log, int broker, int leaderEpoch, long offset) {
+        long expiredBelow = log instanceof PartitionLog local && local.config().compact() ? local.expiredBelow() : 0;
+        if (offset >= expiredBelow) {
+            return null;
+        }
+        ListedOffset reached = client.requestCompaction(broker, log.topicPartition(), leaderEpoch, expiredBelow)
+                .completeOnTimeout(new ListedOffset(Errors.REQUEST_TIMED_OUT, -1), timeoutMs, TimeUnit.MILLISECONDS)
+                .join();
+        return switch (reached.error()) {
+            case NONE ->
+                reached.offset() >= expiredBelow
+                        ? null
+                        : "broker " + broker + " may have deleted keys, and must first compact up to offset "
+                                + expiredBelow + ". If this persists, check its log cleaner and min.compaction.lag.ms";
+            // An earlier release, or an offset that no compaction can reach.
+            case UNSUPPORTED_VERSION, OFFSET_OUT_OF_RANGE -> null;
+            default -> "the compaction point of broker " + broker + " is unknown: " + reached.error();
+        };
     }
 
     @Override

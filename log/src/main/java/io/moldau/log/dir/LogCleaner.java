@@ -58,6 +58,7 @@ public final class LogCleaner {
     private static final class Expiring {
         private final ExpiryGate gate = new ExpiryGate();
         private Expiry.Deferred deferred = Expiry.Deferred.NONE;
+        private long requestedUpTo = -1;
     }
 
     private final LogDirs dirs;
@@ -110,6 +111,17 @@ public final class LogCleaner {
     /// @param compactedUpTo by all other replicas of a log: -1 if unknown, [Long#MAX_VALUE] if there are none
     public void waitForReplicas(ToLongFunction<PartitionLog> compactedUpTo) {
         otherReplicas = compactedUpTo;
+    }
+
+    /// Has the log compacted up to that offset whatever its dirty ratio, for another replica's repair. Waits for the
+    /// disk.
+    public void request(PartitionLog log, long upTo) {
+        if (log.view().activeSegmentBaseOffset() < upTo) {
+            log.roll();
+        }
+        synchronized (this) {
+            expiring(log).requestedUpTo = upTo;
+        }
     }
 
     /// Whether segments of any log are being replaced.
@@ -209,15 +221,19 @@ public final class LogCleaner {
 
     private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
         var config = log.config();
+        Expiring known = expiring.get(log);
+        boolean requested = known != null && known.requestedUpTo > view.cleanedUpTo();
         var policy = new CleaningPolicy(
-                config.minCleanableDirtyRatio(), config.minCompactionLagMs(), config.maxCompactionLagMs());
+                requested ? 0 : config.minCleanableDirtyRatio(),
+                config.minCompactionLagMs(),
+                config.maxCompactionLagMs());
         return policy.look(
                 view.segments().stream().map(SegmentLook::new).toList(),
                 view.cleanedUpTo(),
                 view.localLogStartOffset(),
                 view.logEndOffset(),
                 view.lastStableOffset(),
-                expiring.get(log) instanceof Expiring known ? known.deferred.bytes() : 0,
+                known == null ? 0 : known.deferred.bytes(),
                 nowMs);
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
+import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.request.RequestTasks;
@@ -12,6 +13,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.log.LogView;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
@@ -90,6 +92,8 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                         return remote;
                     }
                     threads = readers;
+                } else if (ExpiredTag.of(partition) > 0) {
+                    threads = readers;
                 }
             }
         }
@@ -121,7 +125,10 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                     if (twice.contains(partition)) {
                         throw new ApiException(Errors.INVALID_REQUEST, partition + " is named more than once");
                     }
-                    TimestampAndOffset found = find(context.apiVersion(), request, it, partition);
+                    TimestampAndOffset found =
+                            isNode && it.timestamp() == PartitionClient.COMPACTED && ExpiredTag.of(it) > 0
+                                    ? requestCompaction(partitions.online(partition), it)
+                                    : find(context.apiVersion(), request, it, partition);
                     answer.setTimestamp(found.timestamp()).setOffset(found.offset());
                     if (context.apiVersion() >= LEADER_EPOCH_VERSION) {
                         answer.setLeaderEpoch(found.leaderEpoch());
@@ -212,6 +219,23 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         }
         return new TimestampAndOffset(
                 UNKNOWN, Math.max(partition.log().cleanedUpTo(), partition.logStartOffset()), leaderEpoch);
+    }
+
+    /// See [PartitionClient#requestCompaction]. A log that was copied after tombstones were dropped lacks their values
+    /// without any compaction.
+    private TimestampAndOffset requestCompaction(Partition partition, ListOffsetsPartition request) {
+        long needed = ExpiredTag.of(request);
+        PartitionLog log = partition.log();
+        log.open();
+        long reached =
+                Math.max(compactedUpTo(partition, request.currentLeaderEpoch()).offset(), log.expiredBelow());
+        if (reached < needed) {
+            if (needed > log.logEndOffset()) {
+                throw new ApiException(Errors.OFFSET_OUT_OF_RANGE);
+            }
+            partitions.cleaner().request(log, needed);
+        }
+        return new TimestampAndOffset(UNKNOWN, reached, request.currentLeaderEpoch());
     }
 
     private static ApiException notAvailable(short version, TopicPartition partition) {
