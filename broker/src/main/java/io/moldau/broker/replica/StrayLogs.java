@@ -9,7 +9,6 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
-import io.moldau.metadata.image.TopicsImage;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,10 +72,10 @@ public final class StrayLogs implements MetadataPublisher {
         var pending = logs.recovery().pending();
         List<PartitionLog> strays;
         if (looked) {
-            strays = strays(newImage.topics(), it -> unlooked.contains(it) && !pending.contains(it));
+            strays = strays(newImage, it -> unlooked.contains(it) && !pending.contains(it));
             unlooked = pending;
         } else {
-            strays = strays(newImage.topics(), it -> !pending.contains(it));
+            strays = strays(newImage, it -> !pending.contains(it));
             unlooked = pending;
         }
         looked = true;
@@ -117,23 +117,37 @@ public final class StrayLogs implements MetadataPublisher {
                 && RemovedReplicas.areRedundant(image, partition);
     }
 
-    private List<PartitionLog> strays(TopicsImage topics, Predicate<TopicPartition> among) {
+    private List<PartitionLog> strays(MetadataImage image, Predicate<TopicPartition> among) {
         var strays = new ArrayList<PartitionLog>();
         for (PartitionLog log : logs.logs()) {
-            if (among.test(log.topicPartition()) && isStray(log, topics)) {
+            if (among.test(log.topicPartition()) && isStray(log, image)) {
                 strays.add(log);
             }
         }
         return strays;
     }
 
-    private boolean isStray(PartitionLog log, TopicsImage topics) {
-        // A log without an id never got a record under one: it belongs to whatever has its name now.
-        TopicImage topic = log.topicId().equals(Uuid.ZERO)
-                ? topics.topic(log.topicPartition().topic())
-                : topics.topic(log.topicId());
+    private boolean isStray(PartitionLog log, MetadataImage image) {
+        boolean hasId = !log.topicId().equals(Uuid.ZERO);
+        TopicImage topic = hasId
+                ? image.topics().topic(log.topicId())
+                : image.topics().topic(log.topicPartition().topic());
         PartitionRegistration partition =
                 topic == null ? null : topic.partition(log.topicPartition().partition());
-        return partition == null || !partition.replicas().contains(localId);
+        return partition == null
+                || !partition.replicas().contains(localId)
+                || (!hasId && mayBeOfDeletedTopic(log, partition, image));
+    }
+
+    /// A power loss can take a new log's topic id and leave records. If the topic was created again meanwhile,
+    /// they would pass for its records of the same offsets and epoch. That topic never had this replica in sync.
+    private boolean mayBeOfDeletedTopic(PartitionLog log, PartitionRegistration partition, MetadataImage image) {
+        List<Integer> complete = Stream.concat(partition.isr().stream(), partition.elr().stream())
+                .toList();
+        return !complete.isEmpty()
+                && !complete.contains(localId)
+                && !(image.trash().isEmpty() && image.history().deletedTopics().isEmpty())
+                && !log.isInDoubt()
+                && log.logEndOffset() > 0;
     }
 }

@@ -31,6 +31,8 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Logs that have no replica any more when the node comes back.
 class StrayLogsTest {
@@ -69,6 +71,10 @@ class StrayLogsTest {
     }
 
     private static void topic(MetadataDelta delta, Uuid id, String name, int replica) {
+        topic(delta, id, name, List.of(replica), replica);
+    }
+
+    private static void topic(MetadataDelta delta, Uuid id, String name, List<Integer> replicas, int leader) {
         delta.replay(MetadataRecords.of(TopicRecord.newBuilder()
                 .setName(name)
                 .setTopicId(MetadataRecords.id(id))
@@ -76,9 +82,9 @@ class StrayLogsTest {
         delta.replay(MetadataRecords.of(PartitionRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(id))
                 .setPartitionId(0)
-                .addReplicas(replica)
-                .addIsr(replica)
-                .setLeader(replica)
+                .addAllReplicas(replicas)
+                .addIsr(leader)
+                .setLeader(leader)
                 .build()));
     }
 
@@ -149,6 +155,28 @@ class StrayLogsTest {
                 .singleElement()
                 .asString()
                 .endsWith("-stray");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2, false", "true, 1, true", "false, 2, true"})
+    void recordsWithoutATopicIdAreNotTakenForThoseOfARecreatedTopic(boolean deletes, int inSync, boolean isUsed) {
+        write(Uuid.ZERO, "unknown");
+        var delta = new MetadataDelta(MetadataImage.EMPTY);
+        if (deletes) {
+            topic(delta, new Uuid(8, 8), "unknown", 1);
+            delta.replay(MetadataRecords.of(RemoveTopicRecord.newBuilder()
+                    .setTopicId(MetadataRecords.id(new Uuid(8, 8)))
+                    .build()));
+        }
+        topic(delta, new Uuid(9, 9), "unknown", List.of(1, 2), inSync);
+
+        publish(new StrayLogs(1, logs, _ -> true), delta);
+
+        assertThat(directories())
+                .filteredOn(name -> name.startsWith("unknown-0"))
+                .singleElement()
+                .asString()
+                .endsWith(isUsed ? "unknown-0" : "-stray");
     }
 
     @Test
