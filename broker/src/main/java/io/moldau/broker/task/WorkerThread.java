@@ -4,11 +4,15 @@ import io.moldau.common.FaultHandler;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs a [Task] on a thread of the lowest priority. The thread is never interrupted: that would close the files it
 /// reads, which others read too. Thread-safe.
 final class WorkerThread implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerThread.class);
     private static final long STOP_SECONDS = 10;
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
@@ -36,10 +40,20 @@ final class WorkerThread implements Worker {
         try {
             long waitNanos = 0;
             while (waitNanos != Task.DONE && pause(waitNanos)) {
-                waitNanos = task.step(this::pause);
+                waitNanos = step(what, task);
             }
         } catch (RuntimeException | Error e) {
             faults.handle(what, e);
+        }
+    }
+
+    /// A native library or direct memory that is missing would halt every replica again after each restart.
+    private long step(String what, Task task) {
+        try {
+            return task.step(this::pause);
+        } catch (LinkageError | OutOfMemoryError e) {
+            LOG.error("Background work failed and will be retried work=\"{}\"", what, e);
+            return RETRY_NANOS;
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.common.FaultHandler;
 import io.moldau.common.FaultHandler.Recording.Fault;
 import io.moldau.common.time.SystemTime;
 import io.moldau.testing.Await;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class NodeThreadsTest {
@@ -28,6 +29,28 @@ class NodeThreadsTest {
                     () -> faults.faults().stream().map(Fault::where).distinct().count() == 2);
         }
         assertThat(faults.faults()).allMatch(it -> it.cause() instanceof StackOverflowError);
+    }
+
+    @Test
+    void aWorkerThatLacksANativeLibraryIsRetried() throws Exception {
+        var faults = new FaultHandler.Recording();
+        var steps = new AtomicInteger();
+        try (Worker worker = WorkerThread.start(
+                "worker",
+                "compaction",
+                _ -> {
+                    if (steps.incrementAndGet() == 1) {
+                        throw new UnsatisfiedLinkError("staged");
+                    }
+                    return Task.DONE;
+                },
+                faults)) {
+            Await.until("the second step", () -> {
+                worker.wake();
+                return steps.get() == 2;
+            });
+        }
+        assertThat(faults.faults()).isEmpty();
     }
 
     @Test

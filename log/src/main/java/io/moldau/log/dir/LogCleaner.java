@@ -276,7 +276,7 @@ public final class LogCleaner {
             }
         } catch (StorageException e) {
             LOG.warn("Compaction stopped at a failing log directory path={}", e.directory());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
             // Whatever it was: the log has lost nothing by it, and the others are still to be compacted.
             failed(log, e);
         }
@@ -356,7 +356,7 @@ public final class LogCleaner {
         metrics.cleaned(log.topicPartition(), stats, nanos);
     }
 
-    private synchronized void failed(PartitionLog log, Exception cause) {
+    private synchronized void failed(PartitionLog log, Throwable cause) {
         var before = failures.get(log.topicPartition());
         int count = before == null ? 1 : before.failures() + 1;
         long pause = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(count - 1, 10));

@@ -556,6 +556,21 @@ class LogCleanerTest {
     }
 
     @Test
+    void aMissingCodecMakesTheLogUncleanable() {
+        write("a", "1");
+        write("a", "2");
+        log().roll();
+        log().setHighWatermark(2);
+
+        fixture.dirs().cleaner().cleanNext(CLEANER, _ -> {
+            throw new UnsatisfiedLinkError("staged");
+        });
+
+        assertThat(fixture.dirs().cleaner().uncleanable()).hasSize(1);
+        assertThat(contents()).hasSize(2);
+    }
+
+    @Test
     void aFullDiskEndsTheCompactionAndNotTheLog() {
         for (int i = 0; i < 20; i++) {
             write("a" + i % 3, "value-" + i);
