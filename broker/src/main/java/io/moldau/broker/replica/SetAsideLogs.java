@@ -10,6 +10,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.CorruptLog;
 import io.moldau.log.dir.CorruptLogs;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
@@ -34,8 +35,43 @@ final class SetAsideLogs {
 
     private static final long STALLED_MINUTES = 5;
 
+    private static final long ADVANCING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /// Where the new log has ended since then.
-    private record Progress(long endOffset, long sinceNanos) {}
+    ///
+    /// @param advanced whether it was seen to end earlier before
+    private record Progress(long endOffset, long sinceNanos, boolean advanced) {}
+
+    /// How the new log is doing.
+    enum Copy {
+        ADVANCING,
+        IDLE,
+        STALLED
+    }
+
+    /// What happens to the old log while its replica is not in sync.
+    enum Fate {
+        WAIT,
+        RELEASE,
+        KEEP;
+
+        /// A single other copy may have a corrupt batch that nobody has read yet. So the old log is deleted only
+        /// when the new one has filled the disk, which would stop all partitions on it.
+        static Fate of(PartitionRegistration partition, int localId, IntPredicate active, SpaceLevel space, Copy copy) {
+            long others = partition.isr().stream()
+                    .filter(id -> id != localId && active.test(id))
+                    .count();
+            if (others == 0) {
+                return WAIT;
+            }
+            if (!partition.replicas().contains(localId)) {
+                return others == 1 && copy == Copy.STALLED ? KEEP : RELEASE;
+            }
+            boolean needsSpace =
+                    others == 1 ? space == SpaceLevel.FULL && copy == Copy.ADVANCING : space != SpaceLevel.AMPLE;
+            return needsSpace ? RELEASE : WAIT;
+        }
+    }
 
     private final LogDirs logs;
     private final CorruptLogs folders;
@@ -97,19 +133,22 @@ final class SetAsideLogs {
                     folders.keep(corrupt);
                 }
             }
-        } else if (isExpendable(registration, localId, image.cluster()::isActive, folders.isSpaceNeeded(corrupt))) {
-            folders.release(corrupt);
+        } else {
+            switch (Fate.of(registration, localId, image.cluster()::isActive, folders.space(corrupt), copy(corrupt))) {
+                case RELEASE -> folders.release(corrupt);
+                case KEEP -> folders.keep(corrupt);
+                case WAIT -> {}
+            }
         }
     }
 
-    /// Whether the old log may be deleted before this replica is in sync. Space takes two other copies, because one may
-    /// have a corrupt batch that nobody has read yet.
-    static boolean isExpendable(
-            PartitionRegistration partition, int localId, IntPredicate active, boolean isSpaceNeeded) {
-        long copies = partition.isr().stream()
-                .filter(id -> id != localId && active.test(id))
-                .count();
-        return partition.replicas().contains(localId) ? isSpaceNeeded && copies >= 2 : copies >= 1;
+    private Copy copy(CorruptLog corrupt) {
+        Progress last = progress.get(corrupt);
+        long idleNanos = last == null ? 0 : time.nanoseconds() - last.sinceNanos();
+        if (idleNanos >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES)) {
+            return Copy.STALLED;
+        }
+        return last != null && last.advanced() && idleNanos < ADVANCING_NANOS ? Copy.ADVANCING : Copy.IDLE;
     }
 
     /// An undelete can change the name.
@@ -130,7 +169,7 @@ final class SetAsideLogs {
         if (last == null
                 || last.endOffset() != end
                 || partitions.image().trash().contains(corrupt.topicId())) {
-            progress.put(corrupt, new Progress(end, now));
+            progress.put(corrupt, new Progress(end, now, last != null && end > Math.max(last.endOffset(), 0)));
             hazards.clear(Hazard.STRAY_LOGS, corrupt.path().toString());
         } else if (now - last.sinceNanos() >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES)) {
             hazards.raise(

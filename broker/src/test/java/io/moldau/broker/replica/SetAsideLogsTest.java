@@ -2,6 +2,8 @@ package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.replica.SetAsideLogs.Copy;
+import io.moldau.broker.replica.SetAsideLogs.Fate;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -13,6 +15,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -36,6 +39,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Broker 1 has set aside a log with two committed records, and broker 2 is down.
 class SetAsideLogsTest {
@@ -165,23 +170,25 @@ class SetAsideLogsTest {
         assertThat(logs.strays().values()).allMatch(List::isEmpty);
     }
 
-    @Test
-    void aShortDiskReleasesTheFolderOnlyIfTwoOtherReplicasAreInSyncAndRunning() {
-        PartitionRegistration one = registration(List.of(1, 2, 3), 2, List.of(2), List.of());
-        PartitionRegistration two = registration(List.of(1, 2, 3), 2, List.of(2, 3), List.of());
+    /// Brokers 2 and 3 are in sync.
+    @ParameterizedTest
+    @CsvSource({
+        "true,  2, AMPLE, ADVANCING, WAIT",
+        "true,  2, SHORT, IDLE,      RELEASE",
+        "true,  1, SHORT, ADVANCING, WAIT",
+        "true,  1, FULL,  ADVANCING, RELEASE",
+        "true,  1, FULL,  IDLE,      WAIT",
+        "true,  1, FULL,  STALLED,   WAIT",
+        "true,  0, FULL,  ADVANCING, WAIT",
+        "false, 2, AMPLE, STALLED,   RELEASE",
+        "false, 1, AMPLE, IDLE,      RELEASE",
+        "false, 1, FULL,  STALLED,   KEEP",
+        "false, 0, FULL,  IDLE,      WAIT"
+    })
+    void theFateOfTheFolderDuringTheCopy(boolean assigned, int running, SpaceLevel space, Copy copy, Fate expected) {
+        var partition = registration(assigned ? List.of(1, 2, 3) : List.of(2, 3), 2, List.of(2, 3), List.of());
 
-        assertThat(SetAsideLogs.isExpendable(two, 1, _ -> true, true)).isTrue();
-        assertThat(SetAsideLogs.isExpendable(two, 1, _ -> true, false)).isFalse();
-        assertThat(SetAsideLogs.isExpendable(two, 1, id -> id != 3, true)).isFalse();
-        assertThat(SetAsideLogs.isExpendable(one, 1, _ -> true, true)).isFalse();
-    }
-
-    @Test
-    void theFolderOfARemovedReplicaIsReleasedOnceAnotherIsInSyncAndRunning() {
-        PartitionRegistration removed = registration(List.of(2), 2, List.of(2), List.of());
-
-        assertThat(SetAsideLogs.isExpendable(removed, 1, _ -> true, false)).isTrue();
-        assertThat(SetAsideLogs.isExpendable(removed, 1, _ -> false, true)).isFalse();
+        assertThat(Fate.of(partition, 1, id -> id <= running + 1, space, copy)).isEqualTo(expected);
     }
 
     @Test

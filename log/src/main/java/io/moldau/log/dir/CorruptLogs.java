@@ -85,8 +85,13 @@ public final class CorruptLogs {
 
     /// Whether its log directory is short of space.
     public boolean isSpaceNeeded(CorruptLog log) {
+        return space(log) != SpaceLevel.AMPLE;
+    }
+
+    /// Of its log directory.
+    public SpaceLevel space(CorruptLog log) {
         LogDirectory directory = pending.get(log);
-        return directory != null && directory.space().level() != SpaceLevel.AMPLE;
+        return directory == null ? SpaceLevel.AMPLE : directory.space().level();
     }
 
     /// Its records exist elsewhere: it is deleted a week after it was set aside, or when space is short.
