@@ -165,33 +165,7 @@ class CompactedReplicasTest {
 
     @Test
     void aRepairWaitsUntilARestoredReplicaHasCompactedTheDeletedValues() throws Exception {
-        Path volume = log(FOLLOWER).logDir();
-        Path snapshot = data.resolve("snapshot");
-        cluster.stop(FOLLOWER);
-        copy(volume, snapshot);
-        restart();
-        Await.until(
-                "the tombstone is dropped",
-                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
-        cluster.stop(FOLLOWER);
-        Files.move(volume, data.resolve("replaced"));
-        Files.move(snapshot, volume);
-        restart();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
-            Await.until(
-                    "it is in sync",
-                    () -> log(FOLLOWER).highWatermark() == log(LEADER).logEndOffset()
-                            && admin.describeTopics(List.of("t"))
-                                            .allTopicNames()
-                                            .get()
-                                            .get("t")
-                                            .partitions()
-                                            .getFirst()
-                                            .isr()
-                                            .size()
-                                    == 2);
-        }
-        assertThat(records(FOLLOWER)).contains("deleted-value");
+        restoreFollowerAfterTheTombstoneIsDropped();
         corruptLast(LEADER, "first-value");
 
         assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(LEADER))).isPositive();
@@ -201,6 +175,33 @@ class CompactedReplicasTest {
         assertThat(log(LEADER).damages()).noneMatch(Damage::hopeless);
         await(() -> log(LEADER).damages().isEmpty());
         assertThat(records(LEADER)).contains("first-value").doesNotContain("deleted-value");
+    }
+
+    @Test
+    void aRestoredReplicaWhoseTombstoneIsCorruptIsCopiedAgain() throws Exception {
+        restoreFollowerAfterTheTombstoneIsDropped();
+        corruptLast(FOLLOWER, "deleted-key");
+        PartitionLog restored = log(FOLLOWER);
+
+        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(restored)).isPositive();
+
+        await(() -> cluster.node(FOLLOWER).logDirs().get(PARTITION) instanceof PartitionLog log
+                && log.damages().isEmpty()
+                && log.logEndOffset() == log(LEADER).logEndOffset());
+        assertThat(records(FOLLOWER)).contains("first-value").doesNotContain("deleted-value");
+    }
+
+    @Test
+    void aRepairThatFailsLeavesTheCompactionPoint() throws Exception {
+        assertThat(compact(LEADER)).isTrue();
+        long point = log(LEADER).cleanedUpTo();
+        cluster.stop(FOLLOWER);
+        corruptLast(LEADER, "first-value");
+
+        assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(LEADER))).isPositive();
+
+        await(() -> log(LEADER).damages().getFirst().hopeless());
+        assertThat(log(LEADER).cleanedUpTo()).isEqualTo(point);
     }
 
     @Test
@@ -254,6 +255,36 @@ class CompactedReplicasTest {
 
         await(() -> log(FOLLOWER).damages().isEmpty());
         assertThat(records(FOLLOWER)).contains("large-0", "large-7");
+    }
+
+    private void restoreFollowerAfterTheTombstoneIsDropped() throws Exception {
+        Path volume = log(FOLLOWER).logDir();
+        Path snapshot = data.resolve("snapshot");
+        cluster.stop(FOLLOWER);
+        copy(volume, snapshot);
+        restart();
+        Await.until(
+                "the tombstone is dropped",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
+        cluster.stop(FOLLOWER);
+        Files.move(volume, data.resolve("replaced"));
+        Files.move(snapshot, volume);
+        restart();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            Await.until(
+                    "it is in sync",
+                    () -> log(FOLLOWER).highWatermark() == log(LEADER).logEndOffset()
+                            && admin.describeTopics(List.of("t"))
+                                            .allTopicNames()
+                                            .get()
+                                            .get("t")
+                                            .partitions()
+                                            .getFirst()
+                                            .isr()
+                                            .size()
+                                    == 2);
+        }
+        assertThat(records(FOLLOWER)).contains("deleted-value");
     }
 
     private static void copy(Path from, Path to) throws IOException {

@@ -6,6 +6,7 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
+import io.moldau.log.PartitionLog;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -31,8 +32,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /// Writes and reads partitions as a client does, for the node's own features: Produce, Fetch and ListOffsets, sent to
 /// the leader that the metadata names. Thread-safe.
@@ -66,6 +67,22 @@ public final class PartitionClient {
 
     /// @param offset -1 after an error, or if no record is at or after the time asked for
     public record ListedOffset(Errors error, long offset) {}
+
+    /// @param compactedUpTo no tombstone below this offset still has its values
+    /// @param expiredBelow see [PartitionLog#expiredBelow]
+    public record CompactionState(Errors error, long compactedUpTo, long expiredBelow) {
+
+        /// Of an open log. One that was copied after tombstones were dropped lacks their values without a compaction.
+        public static CompactionState of(PartitionLog log) {
+            long expiredBelow = log.expiredBelow();
+            long compacted = Math.max(log.cleanedUpTo(), log.logStartOffset());
+            return new CompactionState(Errors.NONE, Math.max(compacted, expiredBelow), expiredBelow);
+        }
+
+        public static CompactionState failed(Errors error) {
+            return new CompactionState(error, -1, -1);
+        }
+    }
 
     private final BrokerConnections brokers;
     private final Supplier<MetadataImage> image;
@@ -184,7 +201,7 @@ public final class PartitionClient {
         CompletableFuture<Map<TopicPartition, ListedOffset>> all = CompletableFuture.completedFuture(new HashMap<>());
         for (var led : byLeader.entrySet()) {
             all = all.thenCombine(
-                    listOffsets(led.getKey(), led.getValue(), timestampMs, CONSUMER, (_, _) -> {}), (known, more) -> {
+                    listOffsets(led.getKey(), led.getValue(), timestampMs, CONSUMER, _ -> NO_EPOCH), (known, more) -> {
                         known.putAll(more);
                         return known;
                     });
@@ -202,21 +219,35 @@ public final class PartitionClient {
                 leaderEpochs.keySet(),
                 COMPACTED,
                 DEBUGGING_REPLICA_ID,
-                (partition, entry) -> entry.setCurrentLeaderEpoch(leaderEpochs.getOrDefault(partition, NO_EPOCH)));
+                partition -> leaderEpochs.getOrDefault(partition, NO_EPOCH));
     }
 
-    /// The offset below which no tombstone of the broker's replica still has its values. If that is below
-    /// `expiredBelow`, the broker starts a compaction.
-    public CompletableFuture<ListedOffset> requestCompaction(
-            int broker, TopicPartition partition, int leaderEpoch, long expiredBelow) {
-        return listOffsets(
-                        broker,
-                        List.of(partition),
-                        COMPACTED,
-                        DEBUGGING_REPLICA_ID,
-                        (_, entry) -> ExpiredTag.put(entry.setCurrentLeaderEpoch(leaderEpoch), expiredBelow))
-                .thenApply(
-                        offsets -> offsets.getOrDefault(partition, new ListedOffset(Errors.UNKNOWN_SERVER_ERROR, -1)));
+    /// The state of the broker's replica, which starts a compaction unless it has reached that offset. The response has
+    /// `expiredBelow` in place of a timestamp.
+    public CompletableFuture<CompactionState> requestCompaction(
+            int broker, TopicPartition partition, int leaderEpoch, long upTo) {
+        var entry = new ListOffsetsPartition()
+                .setPartitionIndex(partition.partition())
+                .setCurrentLeaderEpoch(leaderEpoch)
+                .setTimestamp(COMPACTED);
+        ExpiredTag.put(entry, upTo);
+        var request = new ListOffsetsRequestData()
+                .setReplicaId(DEBUGGING_REPLICA_ID)
+                .setTopics(List.of(
+                        new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(entry))));
+        return send(broker, LIST_OFFSETS_VERSION, request, timeoutMs)
+                .thenApply(response -> {
+                    try (response) {
+                        var listed = response.as(ListOffsetsResponseData.class)
+                                .topics()
+                                .getFirst()
+                                .partitions()
+                                .getFirst();
+                        return new CompactionState(
+                                Errors.forCode(listed.errorCode()), listed.offset(), listed.timestamp());
+                    }
+                })
+                .exceptionally(failure -> CompactionState.failed(error(failure).error()));
     }
 
     private CompletableFuture<Map<TopicPartition, ListedOffset>> listOffsets(
@@ -224,17 +255,15 @@ public final class PartitionClient {
             Collection<TopicPartition> partitions,
             long timestampMs,
             int replicaId,
-            BiConsumer<TopicPartition, ListOffsetsPartition> complete) {
+            ToIntFunction<TopicPartition> leaderEpoch) {
         Map<String, ListOffsetsTopic> topics = new TreeMap<>();
         for (TopicPartition partition : partitions) {
-            var entry = new ListOffsetsPartition()
-                    .setPartitionIndex(partition.partition())
-                    .setCurrentLeaderEpoch(NO_EPOCH)
-                    .setTimestamp(timestampMs);
-            complete.accept(partition, entry);
             topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
-                    .add(entry);
+                    .add(new ListOffsetsPartition()
+                            .setPartitionIndex(partition.partition())
+                            .setCurrentLeaderEpoch(leaderEpoch.applyAsInt(partition))
+                            .setTimestamp(timestampMs));
         }
         var request = new ListOffsetsRequestData().setReplicaId(replicaId).setTopics(List.copyOf(topics.values()));
         return send(broker, LIST_OFFSETS_VERSION, request, timeoutMs)

@@ -2,7 +2,7 @@ package io.moldau.broker.scrub;
 
 import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
-import io.moldau.broker.peer.PartitionClient.ListedOffset;
+import io.moldau.broker.peer.PartitionClient.CompactionState;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
@@ -16,6 +16,7 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -66,57 +67,65 @@ public final class ReplicaRecords implements SoundRecords {
         var brokers = new LinkedHashSet<Integer>();
         brokers.add(partition.leader());
         brokers.addAll(partition.isr());
-        String postponed = null;
+        PartitionLog compacted =
+                log instanceof PartitionLog local && local.config().compact() ? local : null;
+        var unusable = new EnumMap<SourceCheck, Integer>(SourceCheck.class);
         for (int broker : brokers) {
             BrokerRegistration registration = now.cluster().broker(broker);
             if (broker == localId || registration == null || registration.fenced()) {
                 continue;
             }
             // First, as the broker may compact between the two requests.
-            String obstacle = checkCompaction(log, broker, partition.leaderEpoch(), offset);
+            SourceCheck check = compacted == null
+                    ? SourceCheck.USABLE
+                    : check(compacted, broker, partition.leaderEpoch(), offset, upTo);
             ByteBuffer batches = fetch(log, broker, offset, upTo);
-            if (batches != null && obstacle == null) {
+            if (batches == null) {
+                LOG.info(
+                        "A replica cannot supply records to repair a corrupt segment partition={} broker={} offset={}",
+                        log.topicPartition(),
+                        broker,
+                        offset);
+            } else if (check == SourceCheck.USABLE) {
                 return batches;
-            }
-            if (batches != null) {
+            } else {
                 release();
-                postponed = obstacle;
-                continue;
+                unusable.putIfAbsent(check, broker);
             }
-            LOG.info(
-                    "A replica cannot supply records to repair a corrupt segment partition={} broker={}" + " offset={}",
-                    log.topicPartition(),
-                    broker,
-                    offset);
         }
-        if (postponed != null) {
+        if (compacted != null && !unusable.isEmpty()) {
             // Not null, with which readers would be advised to skip records that exist.
-            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, postponed);
+            var first = unusable.entrySet().iterator().next();
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, postpone(compacted, first.getKey(), first.getValue()));
         }
         return null;
     }
 
-    /// A restored replica may still have values whose tombstones this log has dropped. No compaction here would remove
-    /// them again.
-    ///
-    /// @return why the broker's records cannot be used yet, null if they can
-    private @Nullable String checkCompaction(SegmentedLog log, int broker, int leaderEpoch, long offset) {
-        long expiredBelow = log instanceof PartitionLog local && local.config().compact() ? local.expiredBelow() : 0;
-        if (offset >= expiredBelow) {
-            return null;
-        }
-        ListedOffset reached = client.requestCompaction(broker, log.topicPartition(), leaderEpoch, expiredBelow)
-                .completeOnTimeout(new ListedOffset(Errors.REQUEST_TIMED_OUT, -1), timeoutMs, TimeUnit.MILLISECONDS)
+    private SourceCheck check(PartitionLog log, int broker, int leaderEpoch, long offset, long upTo) {
+        var own = CompactionState.of(log);
+        long needed = offset < own.expiredBelow() ? own.expiredBelow() : 0;
+        CompactionState source = client.requestCompaction(broker, log.topicPartition(), leaderEpoch, needed)
+                .completeOnTimeout(CompactionState.failed(Errors.REQUEST_TIMED_OUT), timeoutMs, TimeUnit.MILLISECONDS)
                 .join();
-        return switch (reached.error()) {
-            case NONE ->
-                reached.offset() >= expiredBelow
-                        ? null
-                        : "broker " + broker + " may have deleted keys, and must first compact up to offset "
-                                + expiredBelow + ". If this persists, check its log cleaner and min.compaction.lag.ms";
-            // An earlier release, or an offset that no compaction can reach.
-            case UNSUPPORTED_VERSION, OFFSET_OUT_OF_RANGE -> null;
-            default -> "the compaction point of broker " + broker + " is unknown: " + reached.error();
+        var check = SourceCheck.of(own, source, offset, upTo);
+        if (check == SourceCheck.USABLE && offset < source.expiredBelow()) {
+            // The repaired range lacks the tombstones that the source has dropped.
+            log.raiseExpiredBelow(Math.min(source.expiredBelow(), own.compactedUpTo()));
+        }
+        return check;
+    }
+
+    /// @return the reason
+    private static String postpone(PartitionLog log, SourceCheck check, int broker) {
+        return switch (check) {
+            case SOURCE_IS_BEHIND ->
+                "broker " + broker + " may have deleted keys, and must first compact up to offset " + log.expiredBelow()
+                        + ". If this persists, check its log cleaner and min.compaction.lag.ms";
+            case LOG_IS_BEHIND -> {
+                log.setOutdated(true);
+                yield "broker " + broker + " has dropped tombstones that this log may need, so it is copied again";
+            }
+            case UNKNOWN, USABLE -> "the request for the compaction point of broker " + broker + " failed";
         };
     }
 

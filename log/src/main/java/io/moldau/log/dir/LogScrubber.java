@@ -10,6 +10,7 @@ import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.scrub.Mending;
 import io.moldau.log.scrub.SoundRecords;
+import io.moldau.log.segment.SegmentSet;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.StorageException;
 import java.io.IOException;
@@ -103,9 +104,11 @@ public final class LogScrubber {
             if (damage.segment() >= log.view().activeSegmentBaseOffset()) {
                 log.roll();
             }
-            compactAgainFrom(log, damage);
-            switch (new Mending(log, log::replaceRepaired, log.config().indexIntervalBytes(), source, pace)
-                    .mend(damage)) {
+            Mending.Swap swap = (seen, old, repaired, restored) -> {
+                compactAgainFrom(log, seen, damage);
+                return log.replaceRepaired(seen, old, repaired, restored);
+            };
+            switch (new Mending(log, swap, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
                     dirs.cleaner().retryNow(log.topicPartition());
@@ -134,13 +137,9 @@ public final class LogScrubber {
 
     /// The source may still have values that later records here have replaced. The next compaction must read those
     /// keys again, or it would drop a tombstone and keep its value.
-    private static void compactAgainFrom(PartitionLog log, Damage damage) {
+    private static void compactAgainFrom(PartitionLog log, SegmentSet seen, Damage damage) {
         if (damage.ofRecords() && log.cleanedUpTo() > damage.segment()) {
-            try (var view = log.pinSegments()) {
-                if (view != null) {
-                    log.cleaned(view, damage.segment());
-                }
-            }
+            log.cleaned(seen, damage.segment());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.peer.PartitionClient;
+import io.moldau.broker.peer.PartitionClient.CompactionState;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
@@ -92,7 +93,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                         return remote;
                     }
                     threads = readers;
-                } else if (ExpiredTag.of(partition) > 0) {
+                } else if (ExpiredTag.of(partition) >= 0) {
                     threads = readers;
                 }
             }
@@ -126,7 +127,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                         throw new ApiException(Errors.INVALID_REQUEST, partition + " is named more than once");
                     }
                     TimestampAndOffset found =
-                            isNode && it.timestamp() == PartitionClient.COMPACTED && ExpiredTag.of(it) > 0
+                            isNode && it.timestamp() == PartitionClient.COMPACTED && ExpiredTag.of(it) >= 0
                                     ? requestCompaction(partitions.online(partition), it)
                                     : find(context.apiVersion(), request, it, partition);
                     answer.setTimestamp(found.timestamp()).setOffset(found.offset());
@@ -211,31 +212,34 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         return NOT_FOUND;
     }
 
-    /// Followers serve this too. The leader epoch shows that both replicas' offsets are of the same history.
     private static TimestampAndOffset compactedUpTo(Partition partition, int leaderEpoch) {
-        if (leaderEpoch != partition.leaderEpoch()) {
-            throw new ApiException(
-                    leaderEpoch < partition.leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
-        }
+        checkEpoch(partition, leaderEpoch);
         return new TimestampAndOffset(
                 UNKNOWN, Math.max(partition.log().cleanedUpTo(), partition.logStartOffset()), leaderEpoch);
     }
 
-    /// See [PartitionClient#requestCompaction]. A log that was copied after tombstones were dropped lacks their values
-    /// without any compaction.
+    /// See [PartitionClient#requestCompaction].
     private TimestampAndOffset requestCompaction(Partition partition, ListOffsetsPartition request) {
-        long needed = ExpiredTag.of(request);
+        checkEpoch(partition, request.currentLeaderEpoch());
         PartitionLog log = partition.log();
         log.open();
-        long reached =
-                Math.max(compactedUpTo(partition, request.currentLeaderEpoch()).offset(), log.expiredBelow());
-        if (reached < needed) {
+        var state = CompactionState.of(log);
+        long needed = ExpiredTag.of(request);
+        if (state.compactedUpTo() < needed) {
             if (needed > log.logEndOffset()) {
                 throw new ApiException(Errors.OFFSET_OUT_OF_RANGE);
             }
             partitions.cleaner().request(log, needed);
         }
-        return new TimestampAndOffset(UNKNOWN, reached, request.currentLeaderEpoch());
+        return new TimestampAndOffset(state.expiredBelow(), state.compactedUpTo(), request.currentLeaderEpoch());
+    }
+
+    /// Followers serve their compaction points too. The leader epoch shows that both offsets are of the same history.
+    private static void checkEpoch(Partition partition, int leaderEpoch) {
+        if (leaderEpoch != partition.leaderEpoch()) {
+            throw new ApiException(
+                    leaderEpoch < partition.leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+        }
     }
 
     private static ApiException notAvailable(short version, TopicPartition partition) {

@@ -35,23 +35,23 @@ public final class ExpiredTag {
 
     /// 0 if the response has none.
     static long of(PartitionData data) {
-        return of(data.unknownTaggedFields());
+        return Math.max(of(data.unknownTaggedFields()), 0);
     }
 
-    /// 0 if the request has none.
+    /// -1 if the request has none.
     public static long of(ListOffsetsPartition partition) {
         return of(partition.unknownTaggedFields());
     }
 
     private static long of(List<RawTaggedFields.Field> fields) {
         if (fields.isEmpty()) {
-            return 0;
+            return -1;
         }
         for (RawTaggedFields.Field field : fields) {
             if (field.tag() == TAG && field.value().length == Long.BYTES) {
                 return ByteBuffer.wrap(field.value()).getLong();
             }
         }
-        return 0;
+        return -1;
     }
 }

@@ -81,7 +81,8 @@ class CompactionPointRequestTest {
     }
 
     private ListOffsetsPartitionResponse request(int replicaId, int leaderEpoch, long expiredBelow) {
-        var partition = new ListOffsetsPartition().setCurrentLeaderEpoch(leaderEpoch).setTimestamp(PartitionClient.COMPACTED);
+        var partition =
+                new ListOffsetsPartition().setCurrentLeaderEpoch(leaderEpoch).setTimestamp(PartitionClient.COMPACTED);
         ExpiredTag.put(partition, expiredBelow);
         var request = new ListOffsetsRequestData()
                 .setReplicaId(replicaId)
