@@ -52,7 +52,8 @@ final class FollowerAppends {
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
-    /// Owned by the mailbox: whether this process began the log as an empty one and has not caught up since.
+    /// Owned by the mailbox: whether this process began the log as an empty one, and has neither caught up nor
+    /// changed its leader since. The first leader may have been restored, with values that others have deleted.
     private boolean copying;
 
     /// Where the log ended when this process found it.
@@ -74,6 +75,7 @@ final class FollowerAppends {
     /// Inside the mailbox: this node begins to lead.
     void beginLeading() {
         fetchedFrom = -1;
+        copying = false;
     }
 
     /// Inside the mailbox, before the role changes to follow `leader`.
@@ -82,6 +84,7 @@ final class FollowerAppends {
         if (leaderEpoch > partition.role().leaderEpoch() + 2
                 || (leader != PartitionRegistration.NO_LEADER && leader != fetchedFrom)) {
             fetchedFrom = -1;
+            copying = false;
         }
     }
 

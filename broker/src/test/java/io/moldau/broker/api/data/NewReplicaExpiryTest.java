@@ -1,0 +1,90 @@
+package io.moldau.broker.api.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.replica.FollowerOutcome;
+import io.moldau.broker.replica.FollowerTerm;
+import io.moldau.broker.replica.Partition;
+import io.moldau.common.Uuid;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.wire.protocol.HeapRecords;
+import io.moldau.wire.record.RecordBatch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Broker 1 has copied the first 3 of 100 records from broker 2 when it learns of dropped tombstones.
+class NewReplicaExpiryTest {
+
+    private static final int EPOCH = 5;
+
+    @TempDir
+    private Path directory;
+
+    private DataNode node;
+    private Partition partition;
+
+    @BeforeEach
+    void beginCopy() throws Exception {
+        node = new DataNode(directory);
+        node.createTopic("t", 1);
+        partition = node.partition("t", 0);
+        var batch = DataApisTest.batch(1, 3);
+        RecordBatch.at(batch).setPartitionLeaderEpoch(EPOCH);
+        var appended = new CompletableFuture<FollowerOutcome>();
+        partition.appendAsFollower(follow(2, EPOCH), 0, HeapRecords.of(batch), 100, appended::complete);
+        assertThat(appended.get()).isInstanceOf(FollowerOutcome.Position.class);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        assertThat(node.faults.faults()).isEmpty();
+    }
+
+    @Test
+    void theCopyContinuesFromTheSameLeader() throws Exception {
+        followExpiry(follow(2, EPOCH + 1));
+
+        assertThat(partition.log().isOutdated()).isFalse();
+        assertThat(partition.log().expiredBelow()).isEqualTo(50);
+    }
+
+    @Test
+    void itBeginsAgainFromAnotherLeaderBecauseTheFirstMayHaveBeenRestored() throws Exception {
+        followExpiry(follow(3, EPOCH + 1));
+
+        assertThat(partition.log().isOutdated()).isTrue();
+    }
+
+    private void followExpiry(FollowerTerm term) throws Exception {
+        var done = new CompletableFuture<FollowerOutcome>();
+        partition.followExpiry(term, 50, done::complete);
+        done.get();
+    }
+
+    private FollowerTerm follow(int leader, int epoch) {
+        List<Integer> none = List.of();
+        node.change(
+                "t",
+                0,
+                new PartitionRegistration(
+                        List.of(1, 2, 3),
+                        List.of(Uuid.ZERO, Uuid.ZERO, Uuid.ZERO),
+                        List.of(2, 3),
+                        none,
+                        none,
+                        none,
+                        none,
+                        leader,
+                        LeaderRecoveryState.RECOVERED,
+                        epoch,
+                        epoch));
+        return new FollowerTerm(leader, epoch);
+    }
+}
