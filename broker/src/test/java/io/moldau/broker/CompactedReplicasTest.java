@@ -271,18 +271,17 @@ class CompactedReplicasTest {
         Files.move(snapshot, volume);
         restart();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
-            Await.until(
-                    "it is in sync",
-                    () -> log(FOLLOWER).highWatermark() == log(LEADER).logEndOffset()
-                            && admin.describeTopics(List.of("t"))
-                                            .allTopicNames()
-                                            .get()
-                                            .get("t")
-                                            .partitions()
-                                            .getFirst()
-                                            .isr()
-                                            .size()
-                                    == 2);
+            Await.until("it is in sync", () -> {
+                var topic =
+                        admin.describeTopics(List.of("t")).allTopicNames().get().get("t");
+                return Objects.requireNonNull(topic)
+                                        .partitions()
+                                        .getFirst()
+                                        .isr()
+                                        .size()
+                                == 2
+                        && log(FOLLOWER).highWatermark() == log(LEADER).logEndOffset();
+            });
         }
         assertThat(records(FOLLOWER)).contains("deleted-value");
     }
