@@ -613,6 +613,7 @@ public final class LogDirs implements AutoCloseable {
             return null;
         }
         moves.cancel(partition);
+        cleaner.retryNow(partition);
         var directory = directoryAt(log.logDir());
         if (!directory.isOnline()) {
             log.abandon();

@@ -568,6 +568,10 @@ class LogCleanerTest {
 
         assertThat(fixture.dirs().cleaner().uncleanable()).hasSize(1);
         assertThat(contents()).hasSize(2);
+
+        // Its replacement does not inherit that.
+        assertThat(fixture.dirs().setAsideCorrupt(log().topicPartition())).isNotNull();
+        assertThat(fixture.dirs().cleaner().uncleanable()).isEmpty();
     }
 
     @Test

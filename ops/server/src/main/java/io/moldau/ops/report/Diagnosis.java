@@ -299,7 +299,7 @@ public final class Diagnosis {
                                 "The node at " + node.url() + " cannot compact " + Words.count(Math.round(logs), "log")
                                         + " in " + directory
                                         + "; they keep growing. Compaction is retried automatically.",
-                                "Its log says which and why (\"cannot be compacted\"); so does"
+                                "Its log says which and why (\"Compaction failed\"); so does"
                                         + " /api/v1/topics/TOPIC/partitions/N/why of its admin listener."));
                     }
                 });
