@@ -9,7 +9,6 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanerConfig;
 import io.moldau.log.clean.CleaningPace;
 import io.moldau.log.dir.LogCleaner;
-import io.moldau.log.scrub.Damage;
 import io.moldau.log.scrub.LogScrub;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.testing.Await;
@@ -164,16 +163,15 @@ class CompactedReplicasTest {
     }
 
     @Test
-    void aRepairWaitsUntilARestoredReplicaHasCompactedTheDeletedValues() throws Exception {
+    void aCorruptLogIsCopiedAgainIfTheOtherReplicaWasRestoredWithDeletedValues() throws Exception {
         restoreFollowerAfterTheTombstoneIsDropped();
         corruptLast(LEADER, "first-value");
 
         assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(log(LEADER))).isPositive();
 
-        // The follower has one segment, so it has nothing to compact unless the repair requests it.
-        await(() -> log(LEADER).damages().isEmpty() || cleanNext(FOLLOWER));
-        assertThat(log(LEADER).damages()).noneMatch(Damage::hopeless);
-        await(() -> log(LEADER).damages().isEmpty());
+        awaitIntact(LEADER, FOLLOWER);
+        // With its tombstone, the value is compacted away again.
+        assertThat(compact(LEADER)).isTrue();
         assertThat(records(LEADER)).contains("first-value").doesNotContain("deleted-value");
     }
 
@@ -185,9 +183,7 @@ class CompactedReplicasTest {
 
         assertThat(new LogScrub(CleaningPace.UNBOUNDED).scrub(restored)).isPositive();
 
-        await(() -> cluster.node(FOLLOWER).logDirs().get(PARTITION) instanceof PartitionLog log
-                && log.damages().isEmpty()
-                && log.logEndOffset() == log(LEADER).logEndOffset());
+        awaitIntact(FOLLOWER, LEADER);
         assertThat(records(FOLLOWER)).contains("first-value").doesNotContain("deleted-value");
     }
 
@@ -202,6 +198,21 @@ class CompactedReplicasTest {
 
         await(() -> log(LEADER).damages().getFirst().hopeless());
         assertThat(log(LEADER).cleanedUpTo()).isEqualTo(point);
+    }
+
+    @Test
+    void replicasThatHaveDroppedDifferentTombstonesRepairEachOtherInPlace() throws Exception {
+        Await.until(
+                "the tombstone is dropped",
+                () -> compact(FOLLOWER) && compact(LEADER) && !records(LEADER).contains("deleted-key"));
+        List<PartitionLog> logs = List.of(log(LEADER), log(FOLLOWER));
+
+        repair(LEADER, "first-value");
+        repair(FOLLOWER, "kept-value");
+
+        assertThat(List.of(log(LEADER), log(FOLLOWER))).isEqualTo(logs);
+        assertThat(records(LEADER)).contains("first-value");
+        assertThat(records(FOLLOWER)).contains("kept-value");
     }
 
     @Test
@@ -286,6 +297,12 @@ class CompactedReplicasTest {
         assertThat(records(FOLLOWER)).contains("deleted-value");
     }
 
+    private void awaitIntact(int broker, int source) throws InterruptedException {
+        await(() -> cluster.node(broker).logDirs().get(PARTITION) instanceof PartitionLog log
+                && log.damages().isEmpty()
+                && log.logEndOffset() == log(source).logEndOffset());
+    }
+
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
@@ -338,10 +355,6 @@ class CompactedReplicasTest {
         produce("filler", "filler");
         await(() -> log(broker).highWatermark() == log(LEADER).logEndOffset());
         log(broker).roll();
-        return cleanNext(broker);
-    }
-
-    private boolean cleanNext(int broker) {
         return cleaner(broker).cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED);
     }
 

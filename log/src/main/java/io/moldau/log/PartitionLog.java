@@ -219,7 +219,7 @@ public final class PartitionLog implements ScrubbedLog {
         return content.refusal();
     }
 
-    /// Whether it lacks tombstones that the leader no longer has, so that it must be copied again.
+    /// Whether it differs from the other replicas in dropped tombstones, so that it must be copied again.
     public boolean isOutdated() {
         return outdated;
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.peer;
 
+import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.wire.message.FetchResponseData;
@@ -65,6 +66,11 @@ public final class FetchResult implements AutoCloseable {
         return response != null
                 && !batches.hasRemaining()
                 && partition(response).highWatermark() > offset;
+    }
+
+    /// See [ExpiredTag]; 0 if the fetch was not below it, or a consumer's.
+    public long expiredBelow() {
+        return response == null ? 0 : ExpiredTag.of(partition(response));
     }
 
     /// Empty unless the fetch was `read_committed`.

@@ -1,12 +1,10 @@
 package io.moldau.broker.peer;
 
-import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiError;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
-import io.moldau.log.PartitionLog;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
@@ -67,22 +65,6 @@ public final class PartitionClient {
 
     /// @param offset -1 after an error, or if no record is at or after the time asked for
     public record ListedOffset(Errors error, long offset) {}
-
-    /// @param compactedUpTo no tombstone below this offset still has its values
-    /// @param expiredBelow see [PartitionLog#expiredBelow]
-    public record CompactionState(Errors error, long compactedUpTo, long expiredBelow) {
-
-        /// Of an open log. One that was copied after tombstones were dropped lacks their values without a compaction.
-        public static CompactionState of(PartitionLog log) {
-            long expiredBelow = log.expiredBelow();
-            long compacted = Math.max(log.cleanedUpTo(), log.logStartOffset());
-            return new CompactionState(Errors.NONE, Math.max(compacted, expiredBelow), expiredBelow);
-        }
-
-        public static CompactionState failed(Errors error) {
-            return new CompactionState(error, -1, -1);
-        }
-    }
 
     private final BrokerConnections brokers;
     private final Supplier<MetadataImage> image;
@@ -220,34 +202,6 @@ public final class PartitionClient {
                 COMPACTED,
                 DEBUGGING_REPLICA_ID,
                 partition -> leaderEpochs.getOrDefault(partition, NO_EPOCH));
-    }
-
-    /// The state of the broker's replica, which starts a compaction unless it has reached that offset. The response has
-    /// `expiredBelow` in place of a timestamp.
-    public CompletableFuture<CompactionState> requestCompaction(
-            int broker, TopicPartition partition, int leaderEpoch, long upTo) {
-        var entry = new ListOffsetsPartition()
-                .setPartitionIndex(partition.partition())
-                .setCurrentLeaderEpoch(leaderEpoch)
-                .setTimestamp(COMPACTED);
-        ExpiredTag.put(entry, upTo);
-        var request = new ListOffsetsRequestData()
-                .setReplicaId(DEBUGGING_REPLICA_ID)
-                .setTopics(List.of(
-                        new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(entry))));
-        return send(broker, LIST_OFFSETS_VERSION, request, timeoutMs)
-                .thenApply(response -> {
-                    try (response) {
-                        var listed = response.as(ListOffsetsResponseData.class)
-                                .topics()
-                                .getFirst()
-                                .partitions()
-                                .getFirst();
-                        return new CompactionState(
-                                Errors.forCode(listed.errorCode()), listed.offset(), listed.timestamp());
-                    }
-                })
-                .exceptionally(failure -> CompactionState.failed(error(failure).error()));
     }
 
     private CompletableFuture<Map<TopicPartition, ListedOffset>> listOffsets(

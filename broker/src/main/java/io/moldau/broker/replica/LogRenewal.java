@@ -185,7 +185,7 @@ public final class LogRenewal {
                 "Setting {} log aside, to copy it from the leader partition={} reason={}",
                 log.isOutdated() ? "an outdated" : "a corrupt",
                 partition,
-                log.isOutdated() ? "it lacks tombstones that the leader has dropped" : log.refusal());
+                log.isOutdated() ? "deleted keys could otherwise come back" : log.refusal());
         giveUp(log);
         partitions.forget(partition);
         logs.setAsideCorrupt(partition);

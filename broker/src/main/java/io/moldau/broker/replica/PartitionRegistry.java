@@ -8,7 +8,6 @@ import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.dir.LogCleaner;
 import io.moldau.log.dir.LogDirState;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.TrashNames;
@@ -162,10 +161,6 @@ public final class PartitionRegistry implements AutoCloseable {
     /// Which brokers have replicated with this one lately.
     public PeerActivity peerActivity() {
         return peerActivity;
-    }
-
-    public LogCleaner cleaner() {
-        return logs.cleaner();
     }
 
     public int localId() {

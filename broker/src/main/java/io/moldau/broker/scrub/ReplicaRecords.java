@@ -2,10 +2,12 @@ package io.moldau.broker.scrub;
 
 import io.moldau.broker.peer.FetchResult;
 import io.moldau.broker.peer.PartitionClient;
-import io.moldau.broker.peer.PartitionClient.CompactionState;
+import io.moldau.broker.peer.PartitionClient.ListedOffset;
+import io.moldau.broker.scrub.SourceCheck.Replica;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.scrub.SoundRecords;
 import io.moldau.log.segment.SegmentedLog;
@@ -16,8 +18,9 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.record.RecordBatch;
 import io.moldau.wire.record.RecordBatches;
 import java.nio.ByteBuffer;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -37,6 +40,9 @@ public final class ReplicaRecords implements SoundRecords {
 
     /// A follower's high watermark trails the leader's by one fetch.
     private static final int WAIT_MS = 1_000;
+
+    /// @param expiredBelow of their replica, 0 if they are not below it
+    private record Batches(ByteBuffer bytes, long expiredBelow) {}
 
     private final int localId;
     private final PartitionClient client;
@@ -69,64 +75,68 @@ public final class ReplicaRecords implements SoundRecords {
         brokers.addAll(partition.isr());
         PartitionLog compacted =
                 log instanceof PartitionLog local && local.config().compact() ? local : null;
-        var unusable = new EnumMap<SourceCheck, Integer>(SourceCheck.class);
+        boolean unknown = false;
+        boolean incompatible = false;
         for (int broker : brokers) {
             BrokerRegistration registration = now.cluster().broker(broker);
             if (broker == localId || registration == null || registration.fenced()) {
                 continue;
             }
             // First, as the broker may compact between the two requests.
-            SourceCheck check = compacted == null
-                    ? SourceCheck.USABLE
-                    : check(compacted, broker, partition.leaderEpoch(), offset, upTo);
-            ByteBuffer batches = fetch(log, broker, offset, upTo);
+            OptionalLong point = compacted != null && offset < compacted.expiredBelow()
+                    ? compactionPoint(log.topicPartition(), broker, partition.leaderEpoch())
+                    : OptionalLong.of(Long.MAX_VALUE);
+            Batches batches = fetch(log, broker, offset, upTo);
             if (batches == null) {
                 LOG.info(
                         "A replica cannot supply records to repair a corrupt segment partition={} broker={} offset={}",
                         log.topicPartition(),
                         broker,
                         offset);
-            } else if (check == SourceCheck.USABLE) {
-                return batches;
+            } else if (point.isEmpty()) {
+                unknown = true;
+            } else if (compacted == null
+                    || accept(compacted, new Replica(point.getAsLong(), batches.expiredBelow()), offset, upTo)) {
+                return batches.bytes();
             } else {
-                release();
-                unusable.putIfAbsent(check, broker);
+                incompatible = true;
             }
+            release();
         }
-        if (compacted != null && !unusable.isEmpty()) {
-            // Not null, with which readers would be advised to skip records that exist.
-            var first = unusable.entrySet().iterator().next();
-            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, postpone(compacted, first.getKey(), first.getValue()));
+        // Not null in these cases, with which readers would be advised to skip records that exist.
+        if (unknown) {
+            throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "a replica did not report its compaction point");
+        }
+        if (incompatible && compacted != null) {
+            // Waiting for the other's compaction could deadlock: it may need a coordinator that needs this repair.
+            compacted.setOutdated(true);
+            throw new ApiException(
+                    Errors.KAFKA_STORAGE_ERROR, "a repair could bring deleted keys back, so the log is copied again");
         }
         return null;
     }
 
-    private SourceCheck check(PartitionLog log, int broker, int leaderEpoch, long offset, long upTo) {
-        var own = CompactionState.of(log);
-        long needed = offset < own.expiredBelow() ? own.expiredBelow() : 0;
-        CompactionState source = client.requestCompaction(broker, log.topicPartition(), leaderEpoch, needed)
-                .completeOnTimeout(CompactionState.failed(Errors.REQUEST_TIMED_OUT), timeoutMs, TimeUnit.MILLISECONDS)
-                .join();
-        var check = SourceCheck.of(own, source, offset, upTo);
-        if (check == SourceCheck.USABLE && offset < source.expiredBelow()) {
+    /// Empty if the request failed. An earlier release cannot report it, and is used as it is.
+    private OptionalLong compactionPoint(TopicPartition partition, int broker, int leaderEpoch) {
+        ListedOffset listed = client.compactedUpTo(broker, Map.of(partition, leaderEpoch))
+                .completeOnTimeout(Map.of(), timeoutMs, TimeUnit.MILLISECONDS)
+                .join()
+                .getOrDefault(partition, new ListedOffset(Errors.REQUEST_TIMED_OUT, -1));
+        return switch (listed.error()) {
+            case NONE -> OptionalLong.of(listed.offset());
+            case UNSUPPORTED_VERSION -> OptionalLong.of(Long.MAX_VALUE);
+            default -> OptionalLong.empty();
+        };
+    }
+
+    private static boolean accept(PartitionLog log, Replica source, long offset, long upTo) {
+        var own = new Replica(Math.max(log.cleanedUpTo(), log.logStartOffset()), log.expiredBelow());
+        boolean compatible = SourceCheck.isCompatible(own, source, offset, upTo);
+        if (compatible) {
             // The repaired range lacks the tombstones that the source has dropped.
             log.raiseExpiredBelow(Math.min(source.expiredBelow(), own.compactedUpTo()));
         }
-        return check;
-    }
-
-    /// @return the reason
-    private static String postpone(PartitionLog log, SourceCheck check, int broker) {
-        return switch (check) {
-            case SOURCE_IS_BEHIND ->
-                "broker " + broker + " may have deleted keys, and must first compact up to offset " + log.expiredBelow()
-                        + ". If this persists, check its log cleaner and min.compaction.lag.ms";
-            case LOG_IS_BEHIND -> {
-                log.setOutdated(true);
-                yield "broker " + broker + " has dropped tombstones that this log may need, so it is copied again";
-            }
-            case UNKNOWN, USABLE -> "the request for the compaction point of broker " + broker + " failed";
-        };
+        return compatible;
     }
 
     @Override
@@ -137,7 +147,7 @@ public final class ReplicaRecords implements SoundRecords {
         }
     }
 
-    private @Nullable ByteBuffer fetch(SegmentedLog log, int broker, long offset, long upTo) {
+    private @Nullable Batches fetch(SegmentedLog log, int broker, long offset, long upTo) {
         var partition = new TopicIdPartition(log.topicId(), log.topicPartition());
         FetchResult fetched = await(() -> client.fetchStableFrom(broker, partition, offset, MOST_BYTES));
         if (!fetched.error().isFailure() && !fetched.batches().hasRemaining()) {
@@ -157,14 +167,15 @@ public final class ReplicaRecords implements SoundRecords {
             batches = AbortedBatches.emptyUnlessIndexed(
                     batches, fetched.abortedTransactions(), batch -> isIndexedAsAborted(log, batch));
         }
-        if (batches != null && batches.remaining() > MOST_BYTES) {
-            return batches;
+        if (batches == null) {
+            return null;
         }
-        ByteBuffer copy = batches == null
-                ? null
-                : ByteBuffer.allocate(batches.remaining()).put(batches).flip();
-        release();
-        return copy;
+        long expiredBelow = fetched.expiredBelow();
+        if (batches.remaining() <= MOST_BYTES) {
+            batches = ByteBuffer.allocate(batches.remaining()).put(batches).flip();
+            release();
+        }
+        return new Batches(batches, expiredBelow);
     }
 
     private FetchResult await(Supplier<CompletableFuture<FetchResult>> fetch) {

@@ -58,7 +58,6 @@ public final class LogCleaner {
     private static final class Expiring {
         private final ExpiryGate gate = new ExpiryGate();
         private Expiry.Deferred deferred = Expiry.Deferred.NONE;
-        private long requestedUpTo = -1;
     }
 
     private final LogDirs dirs;
@@ -113,17 +112,6 @@ public final class LogCleaner {
         otherReplicas = compactedUpTo;
     }
 
-    /// Has the log compacted up to that offset whatever its dirty ratio, for another replica's repair. Waits for the
-    /// disk.
-    public void request(PartitionLog log, long upTo) {
-        if (log.view().activeSegmentBaseOffset() < upTo) {
-            log.roll();
-        }
-        synchronized (this) {
-            expiring(log).requestedUpTo = upTo;
-        }
-    }
-
     /// Whether segments of any log are being replaced.
     public synchronized boolean isAtWork() {
         return !inProgress.isEmpty();
@@ -150,7 +138,7 @@ public final class LogCleaner {
         inProgress.remove(partition);
     }
 
-    /// The log has been repaired.
+    /// The log has been repaired or replaced.
     synchronized void retryNow(TopicPartition partition) {
         if (failures.remove(partition) != null) {
             tellUncleanable();
@@ -221,19 +209,15 @@ public final class LogCleaner {
 
     private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
         var config = log.config();
-        Expiring known = expiring.get(log);
-        boolean requested = known != null && known.requestedUpTo > view.cleanedUpTo();
         var policy = new CleaningPolicy(
-                requested ? 0 : config.minCleanableDirtyRatio(),
-                config.minCompactionLagMs(),
-                config.maxCompactionLagMs());
+                config.minCleanableDirtyRatio(), config.minCompactionLagMs(), config.maxCompactionLagMs());
         return policy.look(
                 view.segments().stream().map(SegmentLook::new).toList(),
                 view.cleanedUpTo(),
                 view.localLogStartOffset(),
                 view.logEndOffset(),
                 view.lastStableOffset(),
-                known == null ? 0 : known.deferred.bytes(),
+                expiring.get(log) instanceof Expiring known ? known.deferred.bytes() : 0,
                 nowMs);
     }
 

@@ -15,7 +15,7 @@ public interface SoundRecords {
     /// there, as after a compaction. May wait.
     ///
     /// @return null if no copy can be asked, or none reaches that far
-    /// @throws io.moldau.common.ApiException if a copy has them, but cannot be used yet
+    /// @throws io.moldau.common.ApiException if a copy has them, but cannot be used
     @Nullable
     ByteBuffer fetch(SegmentedLog log, long offset, long upTo);
 

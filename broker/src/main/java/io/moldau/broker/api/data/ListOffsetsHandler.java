@@ -1,11 +1,9 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.peer.PartitionClient;
-import io.moldau.broker.peer.PartitionClient.CompactionState;
 import io.moldau.broker.replica.HostedPartition;
 import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRegistry;
-import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.RequestHandler;
 import io.moldau.broker.request.RequestTasks;
@@ -14,7 +12,6 @@ import io.moldau.common.Errors;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.acl.AclOperation;
 import io.moldau.log.LogView;
-import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampAndOffset;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
@@ -93,8 +90,6 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                         return remote;
                     }
                     threads = readers;
-                } else if (ExpiredTag.of(partition) >= 0) {
-                    threads = readers;
                 }
             }
         }
@@ -126,10 +121,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                     if (twice.contains(partition)) {
                         throw new ApiException(Errors.INVALID_REQUEST, partition + " is named more than once");
                     }
-                    TimestampAndOffset found =
-                            isNode && it.timestamp() == PartitionClient.COMPACTED && ExpiredTag.of(it) >= 0
-                                    ? requestCompaction(partitions.online(partition), it)
-                                    : find(context.apiVersion(), request, it, partition);
+                    TimestampAndOffset found = find(context.apiVersion(), request, it, partition);
                     answer.setTimestamp(found.timestamp()).setOffset(found.offset());
                     if (context.apiVersion() >= LEADER_EPOCH_VERSION) {
                         answer.setLeaderEpoch(found.leaderEpoch());
@@ -212,34 +204,14 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         return NOT_FOUND;
     }
 
+    /// Followers serve this too. The leader epoch shows that both replicas' offsets are of the same history.
     private static TimestampAndOffset compactedUpTo(Partition partition, int leaderEpoch) {
-        checkEpoch(partition, leaderEpoch);
-        return new TimestampAndOffset(
-                UNKNOWN, Math.max(partition.log().cleanedUpTo(), partition.logStartOffset()), leaderEpoch);
-    }
-
-    /// See [PartitionClient#requestCompaction].
-    private TimestampAndOffset requestCompaction(Partition partition, ListOffsetsPartition request) {
-        checkEpoch(partition, request.currentLeaderEpoch());
-        PartitionLog log = partition.log();
-        log.open();
-        var state = CompactionState.of(log);
-        long needed = ExpiredTag.of(request);
-        if (state.compactedUpTo() < needed) {
-            if (needed > log.logEndOffset()) {
-                throw new ApiException(Errors.OFFSET_OUT_OF_RANGE);
-            }
-            partitions.cleaner().request(log, needed);
-        }
-        return new TimestampAndOffset(state.expiredBelow(), state.compactedUpTo(), request.currentLeaderEpoch());
-    }
-
-    /// Followers serve their compaction points too. The leader epoch shows that both offsets are of the same history.
-    private static void checkEpoch(Partition partition, int leaderEpoch) {
         if (leaderEpoch != partition.leaderEpoch()) {
             throw new ApiException(
                     leaderEpoch < partition.leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
         }
+        return new TimestampAndOffset(
+                UNKNOWN, Math.max(partition.log().cleanedUpTo(), partition.logStartOffset()), leaderEpoch);
     }
 
     private static ApiException notAvailable(short version, TopicPartition partition) {

@@ -78,6 +78,11 @@ final class PendingFetch implements Runnable {
             return replicaId >= 0;
         }
 
+        /// A follower, a repair or a backup.
+        boolean copiesLog() {
+            return isFollower() || replicaId == PartitionClient.DEBUGGING_REPLICA_ID;
+        }
+
         /// KafkaJS repeats a fetch forever if the response has only batches without records.
         boolean skipsEmptyBatches() {
             return replicaId != PartitionClient.DEBUGGING_REPLICA_ID;
@@ -535,9 +540,7 @@ final class PendingFetch implements Runnable {
                                     .setFirstOffset(transaction.firstOffset())));
                     data.setAbortedTransactions(aborted);
                 }
-                if (terms.isFollower()
-                        && context.apiVersion() >= ExpiredTag.LOWEST_VERSION
-                        && entry.partition != null) {
+                if (terms.copiesLog() && context.apiVersion() >= ExpiredTag.LOWEST_VERSION && entry.partition != null) {
                     // After the read, so that it covers every compaction that the records have been through.
                     ExpiredTag.put(data, entry.partition.expiredBelowFor(entry.fetchOffset));
                 }
