@@ -3,6 +3,7 @@ package io.moldau.broker.component.backup;
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.component.NodeContext;
 import io.moldau.broker.peer.PartitionClient;
+import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.piece.PieceIndex;
@@ -49,6 +50,7 @@ final class PartitionCopy {
     private long position;
     private int lastEpoch;
     private boolean continues;
+    private boolean tombstonesDropped;
     private int emptyFetches;
     private int corruptFetches;
 
@@ -165,6 +167,7 @@ final class PartitionCopy {
             throw failed(error.toString());
         }
         long before = position;
+        tombstonesDropped |= ExpiredTag.of(fetched) > 0;
         // A fetch that had to wait may be empty without having compared the epochs.
         ByteBuffer records = fetched.records() instanceof BufferRecords it ? it.buffer() : ByteBuffer.allocate(0);
         boolean fetchedAny = records.hasRemaining();
@@ -202,7 +205,7 @@ final class PartitionCopy {
                 run.noteCompacted(target.topic());
                 throw failed("it has been compacted");
             }
-            if (continues && mayHaveLostTombstones()) {
+            if (continues && (tombstonesDropped || mayHaveLostTombstones())) {
                 beginAgain();
                 return false;
             }
@@ -221,7 +224,8 @@ final class PartitionCopy {
         return true;
     }
 
-    /// A tombstone or a marker that compaction has removed may belong to a record that the chain has.
+    /// A tombstone or a marker that compaction has removed may belong to a record that the chain has. This
+    /// estimate is for leaders that do not report what they have dropped.
     private boolean mayHaveLostTombstones() {
         NodeContext node = context.node();
         long keptMs = node.resolver()

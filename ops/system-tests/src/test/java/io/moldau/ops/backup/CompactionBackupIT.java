@@ -98,10 +98,7 @@ class CompactionBackupIT {
         List<String> topics = IntStream.range(0, 25).mapToObj(i -> "t" + i).toList();
         try (var _ = start("original");
                 Admin admin = Admin.create(Map.of("bootstrap.servers", servers));
-                var producer = new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", servers),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                var producer = producer()) {
             for (String topic : topics) {
                 var compacted = new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"));
                 admin.createTopics(List.of(compacted)).all().get();
@@ -111,7 +108,7 @@ class CompactionBackupIT {
                 boolean pending = false;
                 for (String topic : topics) {
                     producer.send(new ProducerRecord<>(topic, "key", "current")).get();
-                    pending |= logContains(topic, "replaced");
+                    pending |= logContains("original", topic, "replaced");
                 }
                 return !pending;
             });
@@ -128,12 +125,45 @@ class CompactionBackupIT {
         }
     }
 
-    private boolean logNamesDeletedGroup() throws IOException {
-        return logContains("__consumer_offsets", DELETED);
+    @Test
+    void aKeyStaysDeletedIfItsTombstoneWasPurgedBetweenTwoBackups() throws Exception {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+        var day = new ConfigEntry("delete.retention.ms", "86400000");
+        try (var _ = start("original");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers));
+                var producer = producer()) {
+            var compacted = new NewTopic("t", 1, (short) 1).configs(Map.of("cleanup.policy", "compact"));
+            admin.createTopics(List.of(compacted)).all().get();
+            producer.send(new ProducerRecord<>("t", "purged", "value")).get();
+            backup("create");
+            producer.send(new ProducerRecord<>("t", "purged", null)).get();
+            Await.until("compaction removes the tombstone", Duration.ofSeconds(60), () -> {
+                producer.send(new ProducerRecord<>("t", "kept", "value")).get();
+                return !logContains("original", "t", "purged");
+            });
+            admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(day, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            backup("create");
+        }
+        try (var _ = start("restored")) {
+            backup("restore");
+            assertThat(logContains("restored", "t", "kept")).isTrue();
+            assertThat(logContains("restored", "t", "purged")).isFalse();
+        }
     }
 
-    private boolean logContains(String topic, String text) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("original/" + topic + "-0"))) {
+    private KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
+    }
+
+    private boolean logNamesDeletedGroup() throws IOException {
+        return logContains("original", "__consumer_offsets", DELETED);
+    }
+
+    private boolean logContains(String node, String topic, String text) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve(node + "/" + topic + "-0"))) {
             // A segment that a compaction has just written is called .log.swap.
             for (Path file : files.filter(it -> it.toString().matches(".*\\.log(\\.swap)?"))
                     .toList()) {
@@ -143,7 +173,7 @@ class CompactionBackupIT {
             }
             return false;
         } catch (NoSuchFileException e) {
-            return logContains(topic, text);
+            return logContains(node, topic, text);
         }
     }
 
