@@ -389,7 +389,8 @@ final class LogHome {
         var from = place;
         // Set first, so that a reader that misses a file knows why without the lock.
         renamedAway = true;
-        if (!hasDirectory || !storage.exists(from.directory())) {
+        // Not by hasDirectory: a folder that has lost its partition.metadata may still have records.
+        if (!storage.exists(from.directory())) {
             return null;
         }
         var target = from.logDir().resolve(newName);

@@ -159,8 +159,16 @@ class StrayLogsTest {
 
     @ParameterizedTest
     @CsvSource({"true, 2, false", "true, 1, true", "false, 2, true"})
-    void recordsWithoutATopicIdAreNotTakenForThoseOfARecreatedTopic(boolean deletes, int inSync, boolean isUsed) {
-        write(Uuid.ZERO, "unknown");
+    void recordsWithoutATopicIdAreNotTakenForThoseOfARecreatedTopic(boolean deletes, int inSync, boolean isUsed)
+            throws IOException {
+        logs.close();
+        storage.createDirectories(DATA.resolve("unknown-0"));
+        storage.replace(
+                DATA.resolve("unknown-0/00000000000000000000.log"),
+                storage.readAll(DATA.resolve("kept-0/00000000000000000000.log")),
+                true);
+        logs = open();
+        Objects.requireNonNull(logs.get(new TopicPartition("unknown", 0))).open();
         var delta = new MetadataDelta(MetadataImage.EMPTY);
         if (deletes) {
             topic(delta, new Uuid(8, 8), "unknown", 1);
