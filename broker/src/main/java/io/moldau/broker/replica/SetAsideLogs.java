@@ -35,7 +35,8 @@ final class SetAsideLogs {
 
     private static final long STALLED_MINUTES = 5;
 
-    private static final long ADVANCING_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /// Long enough for the disk's level to follow the last append.
+    private static final long ADVANCING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// Where the new log has ended since then.
     ///
@@ -91,6 +92,7 @@ final class SetAsideLogs {
     void look() {
         for (CorruptLog corrupt : folders.pending()) {
             try {
+                noteProgress(corrupt);
                 decide(corrupt);
             } catch (ApiException | StorageException e) {
                 LOG.debug("The new log cannot be read either partition={}", corrupt.partition(), e);
@@ -158,7 +160,7 @@ final class SetAsideLogs {
                 : image.topics().topic(corrupt.topicId());
     }
 
-    private void reportIfStalled(CorruptLog corrupt) {
+    private void noteProgress(CorruptLog corrupt) {
         TopicImage topic = topicOf(corrupt, partitions.image());
         PartitionLog log = topic == null
                 ? null
@@ -167,11 +169,15 @@ final class SetAsideLogs {
         long now = time.nanoseconds();
         Progress last = progress.get(corrupt);
         if (last == null
-                || last.endOffset() != end
+                || (end >= 0 && end != last.endOffset())
                 || partitions.image().trash().contains(corrupt.topicId())) {
             progress.put(corrupt, new Progress(end, now, last != null && end > Math.max(last.endOffset(), 0)));
             hazards.clear(Hazard.STRAY_LOGS, corrupt.path().toString());
-        } else if (now - last.sinceNanos() >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES)) {
+        }
+    }
+
+    private void reportIfStalled(CorruptLog corrupt) {
+        if (copy(corrupt) == Copy.STALLED) {
             hazards.raise(
                     Hazard.STRAY_LOGS,
                     corrupt.path().toString(),

@@ -16,7 +16,6 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.space.SpaceLevel;
-import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -25,6 +24,7 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.RegisterBrokerRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
@@ -62,12 +62,7 @@ class SetAsideLogsTest {
     @BeforeEach
     void setAside() throws IOException {
         var random = new Random(1);
-        logs = LogDirs.open(
-                List.of(Path.of("/data")),
-                new SimulatedStorage(time, random),
-                time,
-                LogDirsConfig.defaults(random),
-                LogMetrics.NONE);
+        logs = LogDirs.open(List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
         partitions = new PartitionRegistry(
                 1,
                 logs,
@@ -168,6 +163,43 @@ class SetAsideLogsTest {
         assertThat(hazards.count(Hazard.STRAY_LOGS)).isZero();
         assertThat(logs.corruptLogs().pending()).isEmpty();
         assertThat(logs.strays().values()).allMatch(List::isEmpty);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "10, 1"})
+    void aFullDiskReleasesTheFolderOnlyIfItsOwnCopyHasJustAdvanced(int secondsLater, int kept) {
+        copyOneRecordFromBroker2();
+
+        time.advanceMillis(TimeUnit.SECONDS.toMillis(secondsLater));
+        assertThat(Objects.requireNonNull(logs.get(PARTITION)).space().ranOut(new IOException("staged")))
+                .isNotNull();
+        setAside.look();
+
+        assertThat(logs.corruptLogs().pending()).hasSize(kept);
+    }
+
+    @Test
+    void theFolderOfAStalledCopyBecomesAStrayLogWhenItsReplicaIsRemoved() {
+        copyOneRecordFromBroker2();
+        lookAfterMinutes(5);
+
+        epoch++;
+        publish(MetadataRecords.of(
+                registration(List.of(2), 2, List.of(2), List.of()).toRecord(MetadataRecords.id(TOPIC), 0)));
+        lookAfterMinutes(0);
+
+        assertThat(logs.strays().get(Path.of("/data"))).hasSize(1);
+    }
+
+    private void copyOneRecordFromBroker2() {
+        publish(MetadataRecords.of(RegisterBrokerRecord.newBuilder()
+                .setBrokerId(2)
+                .setFenced(false)
+                .build()));
+        change(2, List.of(2), List.of());
+        lookAfterMinutes(0);
+        append();
+        lookAfterMinutes(0);
     }
 
     /// Brokers 2 and 3 are in sync.
