@@ -16,6 +16,7 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -62,7 +63,12 @@ class SetAsideLogsTest {
     @BeforeEach
     void setAside() throws IOException {
         var random = new Random(1);
-        logs = LogDirs.open(List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
+        logs = LogDirs.open(
+                List.of(Path.of("/data")),
+                new SimulatedStorage(time, random),
+                time,
+                LogDirsConfig.defaults(random),
+                LogMetrics.NONE);
         partitions = new PartitionRegistry(
                 1,
                 logs,
