@@ -21,6 +21,7 @@ public final class FollowerPosition {
     private long lastFetchNanos;
     private long leaderEndAtLastFetch = -1L;
     private long lastCaughtUpNanos;
+    private boolean rewound;
 
     /// Whether the high watermark waits for it; kept by [LeaderState].
     boolean counts;
@@ -66,10 +67,14 @@ public final class FollowerPosition {
     void fetched(long offset, long startOffset, long epoch, long leaderEnd, long nowNanos) {
         if (offset >= leaderEnd) {
             lastCaughtUpNanos = nowNanos;
-        } else if (offset >= leaderEndAtLastFetch
-                && leaderEndAtLastFetch >= 0
-                && lastFetchNanos - lastCaughtUpNanos > 0) {
-            lastCaughtUpNanos = lastFetchNanos;
+            rewound = false;
+        } else if (offset >= leaderEndAtLastFetch && leaderEndAtLastFetch >= 0) {
+            if (lastFetchNanos - lastCaughtUpNanos > 0) {
+                lastCaughtUpNanos = lastFetchNanos;
+            }
+            rewound = false;
+        } else if (offset < logEndOffset) {
+            rewound = true;
         }
         logEndOffset = offset;
         logStartOffset = startOffset;
@@ -81,6 +86,12 @@ public final class FollowerPosition {
     /// The leader appended at `nowNanos`: until then the follower had everything, though it had no reason to fetch.
     void hadEverythingUntil(long nowNanos) {
         lastCaughtUpNanos = nowNanos;
+    }
+
+    /// Whether its log has become shorter since it last caught up, as after a lost disk. That time then says nothing
+    /// about how soon it will have everything.
+    boolean isRewound() {
+        return rewound;
     }
 
     boolean isCaughtUp(long leaderEnd, long nowNanos, long maxLagNanos) {

@@ -198,6 +198,20 @@ class LeaderStateTest {
     }
 
     @Test
+    void aFollowerThatCopiesItsLogAgainIsNotWaitedForUntilItHasCaughtUp() {
+        var state = leader(List.of(1, 2), List.of(1, 2), 10, 10);
+        fetch(state, 2, 10, 1);
+        // Its first fetch can arrive before the leader knows that it has left the ISR.
+        fetch(state, 2, 0, 2);
+        state.onRegistration(4, List.of(1, 2), List.of(1), 3);
+        fetch(state, 2, 4, 4);
+        assertThat(state.onLocalAppend(12, 5)).isEqualTo(12);
+
+        fetch(state, 2, 10, 6);
+        assertThat(state.onLocalAppend(15, 7)).isEqualTo(12);
+    }
+
+    @Test
     void belowTheMinimumNothingIsCommitted() {
         var state = leader(List.of(1, 2, 3), List.of(1, 2), 2, 10, 5);
         assertThat(fetch(state, 2, 10, 1)).isEqualTo(10);
