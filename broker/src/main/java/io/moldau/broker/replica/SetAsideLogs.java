@@ -105,7 +105,7 @@ final class SetAsideLogs {
                 hazards.clear(Hazard.STRAY_LOGS, decided.path().toString());
             }
         }
-        pending.forEach(this::reportIfStalled);
+        pending.forEach(this::report);
     }
 
     /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.
@@ -172,20 +172,27 @@ final class SetAsideLogs {
                 || (end >= 0 && end != last.endOffset())
                 || partitions.image().trash().contains(corrupt.topicId())) {
             progress.put(corrupt, new Progress(end, now, last != null && end > Math.max(last.endOffset(), 0)));
-            hazards.clear(Hazard.STRAY_LOGS, corrupt.path().toString());
         }
     }
 
-    private void reportIfStalled(CorruptLog corrupt) {
-        if (copy(corrupt) == Copy.STALLED) {
+    private void report(CorruptLog corrupt) {
+        String key = corrupt.path().toString();
+        String setAside = "The log of " + corrupt.partition() + " was set aside in " + corrupt.path();
+        if (folders.space(corrupt) == SpaceLevel.FULL) {
             hazards.raise(
                     Hazard.STRAY_LOGS,
-                    corrupt.path().toString(),
-                    "The log of " + corrupt.partition() + " was set aside in " + corrupt.path()
-                            + ", and its new copy has not advanced for " + STALLED_MINUTES + " minutes. Check the"
+                    key,
+                    setAside + ", and the disk is too full for its new copy. This folder may hold the only intact copy"
+                            + " of records: move it to another disk, or free other space.");
+        } else if (copy(corrupt) == Copy.STALLED) {
+            hazards.raise(
+                    Hazard.STRAY_LOGS,
+                    key,
+                    setAside + ", and its new copy has not advanced for " + STALLED_MINUTES + " minutes. Check the"
                             + " leader with 'moldau explain partition'. If the leader's records are lost or corrupt,"
-                            + " this folder may hold their only intact copy: back it up. If this disk is full, move the"
-                            + " folder to another one.");
+                            + " this folder may hold their only intact copy: back it up.");
+        } else {
+            hazards.clear(Hazard.STRAY_LOGS, key);
         }
     }
 }

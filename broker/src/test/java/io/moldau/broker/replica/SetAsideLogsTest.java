@@ -182,6 +182,7 @@ class SetAsideLogsTest {
         setAside.look();
 
         assertThat(logs.corruptLogs().pending()).hasSize(kept);
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isEqualTo(kept);
     }
 
     @Test
