@@ -21,7 +21,7 @@ public final class FollowerPosition {
     private long lastFetchNanos;
     private long leaderEndAtLastFetch = -1L;
     private long lastCaughtUpNanos;
-    private boolean rewound;
+    private boolean proven;
 
     /// Whether the high watermark waits for it; kept by [LeaderState].
     boolean counts;
@@ -67,14 +67,14 @@ public final class FollowerPosition {
     void fetched(long offset, long startOffset, long epoch, long leaderEnd, long nowNanos) {
         if (offset >= leaderEnd) {
             lastCaughtUpNanos = nowNanos;
-            rewound = false;
+            proven = true;
         } else if (offset >= leaderEndAtLastFetch && leaderEndAtLastFetch >= 0) {
             if (lastFetchNanos - lastCaughtUpNanos > 0) {
                 lastCaughtUpNanos = lastFetchNanos;
             }
-            rewound = false;
+            proven = true;
         } else if (offset < logEndOffset) {
-            rewound = true;
+            proven = false;
         }
         logEndOffset = offset;
         logStartOffset = startOffset;
@@ -88,10 +88,10 @@ public final class FollowerPosition {
         lastCaughtUpNanos = nowNanos;
     }
 
-    /// Whether its log has become shorter since it last caught up, as after a lost disk. That time then says nothing
-    /// about how soon it will have everything.
-    boolean isRewound() {
-        return rewound;
+    /// Whether a fetch has shown it to be caught up, and its log has not become shorter since. Otherwise it may have
+    /// lost its disk, and the time of [#isCaughtUp] says nothing about how soon it will have everything.
+    boolean isProven() {
+        return proven;
     }
 
     boolean isCaughtUp(long leaderEnd, long nowNanos, long maxLagNanos) {

@@ -254,7 +254,7 @@ public final class LeaderState {
         }
         position.fetched(offset, startOffset, brokerEpoch, logEndOffset, nowNanos);
         if (!isr.contains(brokerId)
-                && !position.isRewound()
+                && position.isProven()
                 && position.isCaughtUp(logEndOffset, nowNanos, eligibility.lagLimitNanos(brokerId, maxLagNanos))
                 && eligibility.isEligible(brokerId, brokerEpoch)) {
             joining.add(brokerId);

@@ -212,6 +212,14 @@ class LeaderStateTest {
     }
 
     @Test
+    void aNewLeaderDoesNotWaitForAFormerMemberThatReturnsEmpty() {
+        var state = leader(List.of(1, 2), List.of(1, 2), 10, 10);
+        state.onRegistration(4, List.of(1, 2), List.of(1), 1);
+        fetch(state, 2, 0, 2);
+        assertThat(state.onLocalAppend(12, 3)).isEqualTo(12);
+    }
+
+    @Test
     void belowTheMinimumNothingIsCommitted() {
         var state = leader(List.of(1, 2, 3), List.of(1, 2), 2, 10, 5);
         assertThat(fetch(state, 2, 10, 1)).isEqualTo(10);
