@@ -85,7 +85,7 @@ final class BatchFilter {
         return new Expiry.Deferred(deferred, deferredBytes);
     }
 
-    /// The offset after the last tombstone or marker that has expired so far, 0 if none has.
+    /// How far a replica must have compacted to do without the tombstones and markers that have expired so far.
     long expiredBelow() {
         return expiredBelow;
     }
@@ -160,6 +160,10 @@ final class BatchFilter {
             return KEEP;
         }
         if (!keepsHeader) {
+            if (batch.recordCount() > 0) {
+                // A replica that has compacted less may still have the transaction's records, which need the marker.
+                expiredBelow = Math.max(expiredBelow, Math.min(expiry.belowOffset(), knownUpTo));
+            }
             return DROP;
         }
         if (batch.recordCount() > 0) {
@@ -176,7 +180,7 @@ final class BatchFilter {
         }
         boolean covered = expiry.covers(batch.lastOffset(), batch.baseTimestamp());
         if (covered) {
-            expiredBelow = batch.nextOffset();
+            expiredBelow = Math.max(expiredBelow, batch.nextOffset());
         } else {
             deferred++;
             deferredBytes += Math.ceilDiv(batch.sizeInBytes(), Math.max(batch.recordCount(), 1));

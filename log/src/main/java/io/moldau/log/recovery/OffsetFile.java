@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public enum OffsetFile {
     /// See [SegmentGaps].
     GAPS("moldau-gaps"),
-    /// The offset after the last tombstone or transaction marker that compaction has dropped.
+    /// An offset above every tombstone and transaction marker that compaction has dropped.
     EXPIRED("moldau-expired");
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);

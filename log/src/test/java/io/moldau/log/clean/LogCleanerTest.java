@@ -409,6 +409,22 @@ class LogCleanerTest {
     }
 
     @Test
+    void aDroppedMarkerCountsUpToTheRecordThatReplacedItsTransaction() {
+        write(new BatchBuilder().producer(7, (short) 0, 0).transactional(true), "a", "1");
+        end(7, true);
+        write(new BatchBuilder().producer(7, (short) 0, 1), "b", "2");
+        write("a", "3");
+        for (int i = 0; i < 3; i++) {
+            write("c", "4");
+            assertThat(clean()).isTrue();
+            time.advanceMillis(COMPACT.deleteRetentionMs());
+        }
+
+        assertThat(LogFixture.batches(log())).noneMatch(RecordBatch::isControl);
+        assertThat(log().expiredBelow()).isGreaterThan(3);
+    }
+
+    @Test
     void recordsOfAbortedTransactionsGoAtOnceAndTheirMarkersLater() {
         write(new BatchBuilder().producer(7, (short) 0, 0).transactional(true), "a", "aborted");
         end(7, false);
