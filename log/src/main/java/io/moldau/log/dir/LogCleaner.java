@@ -87,14 +87,9 @@ public final class LogCleaner {
         if (choice == null) {
             return false;
         }
-        var workspace = workspaces.poll();
-        if (workspace == null || workspace.ioBytes() != config.ioBytes()) {
-            workspace = new Cleaning.Workspace(config.ioBytes());
-        }
         try {
-            clean(choice, config, workspace, pace);
+            clean(choice, config, pace);
         } finally {
-            workspaces.add(workspace);
             done(choice.log());
         }
         return true;
@@ -250,9 +245,13 @@ public final class LogCleaner {
 
     // ---- compacting
 
-    private void clean(Choice choice, CleanerConfig config, Cleaning.Workspace workspace, CleaningPace pace) {
+    private void clean(Choice choice, CleanerConfig config, CleaningPace pace) {
         var log = choice.log();
+        var workspace = workspaces.poll();
         try {
+            if (workspace == null || workspace.ioBytes() != config.ioBytes()) {
+                workspace = new Cleaning.Workspace(config.ioBytes());
+            }
             long from = choice.verdict().firstDirty();
             long upTo = choice.verdict().upTo();
             while (from < upTo) {
@@ -263,6 +262,10 @@ public final class LogCleaner {
         } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
             // Whatever it was: the log has lost nothing by it, and the others are still to be compacted.
             failed(log, e);
+        } finally {
+            if (workspace != null) {
+                workspaces.add(workspace);
+            }
         }
     }
 
