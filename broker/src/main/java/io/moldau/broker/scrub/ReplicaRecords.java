@@ -73,8 +73,8 @@ public final class ReplicaRecords implements SoundRecords {
         var brokers = new LinkedHashSet<Integer>();
         brokers.add(partition.leader());
         brokers.addAll(partition.isr());
-        PartitionLog compacted =
-                log instanceof PartitionLog local && local.config().compact() ? local : null;
+        // Whatever its cleanup.policy is now, it may have been compacted.
+        PartitionLog local = log instanceof PartitionLog it ? it : null;
         boolean unknown = false;
         boolean incompatible = false;
         for (int broker : brokers) {
@@ -83,9 +83,13 @@ public final class ReplicaRecords implements SoundRecords {
                 continue;
             }
             // First, as the broker may compact between the two requests.
-            OptionalLong point = compacted != null && offset < compacted.expiredBelow()
+            OptionalLong point = local != null && offset < local.expiredBelow()
                     ? compactionPoint(log.topicPartition(), broker, partition.leaderEpoch())
                     : OptionalLong.of(Long.MAX_VALUE);
+            if (point.isEmpty()) {
+                unknown = true;
+                continue;
+            }
             Batches batches = fetch(log, broker, offset, upTo);
             if (batches == null) {
                 LOG.info(
@@ -93,10 +97,8 @@ public final class ReplicaRecords implements SoundRecords {
                         log.topicPartition(),
                         broker,
                         offset);
-            } else if (point.isEmpty()) {
-                unknown = true;
-            } else if (compacted == null
-                    || accept(compacted, new Replica(point.getAsLong(), batches.expiredBelow()), offset, upTo)) {
+            } else if (local == null
+                    || accept(local, new Replica(point.getAsLong(), batches.expiredBelow()), offset, upTo)) {
                 return batches.bytes();
             } else {
                 incompatible = true;
@@ -107,9 +109,9 @@ public final class ReplicaRecords implements SoundRecords {
         if (unknown) {
             throw new ApiException(Errors.KAFKA_STORAGE_ERROR, "a replica did not report its compaction point");
         }
-        if (incompatible && compacted != null) {
+        if (incompatible && local != null) {
             // Waiting for the other's compaction could deadlock: it may need a coordinator that needs this repair.
-            compacted.setOutdated(true);
+            local.setOutdated(true);
             throw new ApiException(
                     Errors.KAFKA_STORAGE_ERROR, "a repair could bring deleted keys back, so the log is copied again");
         }
