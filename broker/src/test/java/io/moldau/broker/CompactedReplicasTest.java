@@ -188,6 +188,22 @@ class CompactedReplicasTest {
     }
 
     @Test
+    void aRepairedLogIsCompactedWhateverItsDirtyRatio() throws Exception {
+        assertThat(compact(LEADER)).isTrue();
+        long point = log(LEADER).cleanedUpTo();
+        log(LEADER)
+                .updateConfig(log(LEADER).config().toBuilder()
+                        .minCleanableDirtyRatio(1)
+                        .build());
+        repair(LEADER, "first-value");
+
+        assertThat(cleaner(LEADER).cleanNext(new CleanerConfig(1 << 16, 0.9, 1 << 15), CleaningPace.UNBOUNDED))
+                .isTrue();
+
+        assertThat(log(LEADER).cleanedUpTo()).isEqualTo(point);
+    }
+
+    @Test
     void aRepairThatFailsLeavesTheCompactionPoint() throws Exception {
         assertThat(compact(LEADER)).isTrue();
         long point = log(LEADER).cleanedUpTo();

@@ -113,7 +113,9 @@ final class FollowerAppends {
                         copying |= isEmpty();
                         appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
                         fetchedFrom = term.leaderId();
-                        copying = copying && !hasCaughtUp();
+                        if (copying && hasCaughtUp()) {
+                            endCopy();
+                        }
                     }
                     partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
                 });
@@ -127,6 +129,15 @@ final class FollowerAppends {
             partition.diskThreads().execute(() -> runHere(step));
         } else {
             partition.mailbox.submit(step);
+        }
+    }
+
+    /// Inside the mailbox. The copy may be one segment, which the cleaner would not take for days. Until it has been
+    /// compacted it holds back the other replicas' tombstones, and may be ruled out for their repairs.
+    private void endCopy() {
+        copying = false;
+        if (log.config().compact() && log.expiredBelow() > 0) {
+            log.roll();
         }
     }
 

@@ -58,6 +58,7 @@ public final class LogCleaner {
     private static final class Expiring {
         private final ExpiryGate gate = new ExpiryGate();
         private Expiry.Deferred deferred = Expiry.Deferred.NONE;
+        private boolean repaired;
     }
 
     private final LogDirs dirs;
@@ -133,6 +134,13 @@ public final class LogCleaner {
         inProgress.remove(partition);
     }
 
+    /// The log is due whatever its dirty ratio. Until then its lower compaction point holds back the other replicas'
+    /// tombstones, and can rule it out as the source of their repairs.
+    synchronized void repaired(PartitionLog log) {
+        expiring(log).repaired = true;
+        retryNow(log.topicPartition());
+    }
+
     /// The log has been repaired or replaced.
     synchronized void retryNow(TopicPartition partition) {
         if (failures.remove(partition) != null) {
@@ -204,15 +212,18 @@ public final class LogCleaner {
 
     private CleaningPolicy.Verdict look(PartitionLog log, SegmentSet view, long nowMs) throws IOException {
         var config = log.config();
+        Expiring known = expiring.get(log);
         var policy = new CleaningPolicy(
-                config.minCleanableDirtyRatio(), config.minCompactionLagMs(), config.maxCompactionLagMs());
+                known != null && known.repaired ? 0 : config.minCleanableDirtyRatio(),
+                config.minCompactionLagMs(),
+                config.maxCompactionLagMs());
         return policy.look(
                 view.segments().stream().map(SegmentLook::new).toList(),
                 view.cleanedUpTo(),
                 view.localLogStartOffset(),
                 view.logEndOffset(),
                 view.lastStableOffset(),
-                expiring.get(log) instanceof Expiring known ? known.deferred.bytes() : 0,
+                known == null ? 0 : known.deferred.bytes(),
                 nowMs);
     }
 
@@ -327,6 +338,7 @@ public final class LogCleaner {
 
     private synchronized void succeeded(PartitionLog log, Cleaning.Result.Done done, long nanos) {
         expiring(log).deferred = done.deferred();
+        expiring(log).repaired = false;
         if (failures.remove(log.topicPartition()) != null) {
             LOG.info("Compaction has resumed partition={}", log.topicPartition());
             tellUncleanable();

@@ -111,7 +111,7 @@ public final class LogScrubber {
             switch (new Mending(log, swap, log.config().indexIntervalBytes(), source, pace).mend(damage)) {
                 case MENDED -> {
                     retries.remove(log.topicPartition());
-                    dirs.cleaner().retryNow(log.topicPartition());
+                    dirs.cleaner().repaired(log);
                     LOG.info(
                             "Repaired a corrupt segment from another replica partition={} offsets={}-{} file={}",
                             log.topicPartition(),

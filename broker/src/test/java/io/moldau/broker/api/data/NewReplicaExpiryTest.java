@@ -62,6 +62,24 @@ class NewReplicaExpiryTest {
         assertThat(partition.log().isOutdated()).isTrue();
     }
 
+    @Test
+    void theCompleteCopyIsRolledSoThatItCanBeCompacted() throws Exception {
+        FollowerTerm term = follow(2, EPOCH);
+        followExpiry(term);
+        partition
+                .log()
+                .updateConfig(partition.log().config().toBuilder().compact(true).build());
+        var batch = DataApisTest.batch(1, 97);
+        RecordBatch.at(batch).setBaseOffset(3);
+        RecordBatch.at(batch).setPartitionLeaderEpoch(EPOCH);
+        var appended = new CompletableFuture<FollowerOutcome>();
+
+        partition.appendAsFollower(term, 3, HeapRecords.of(batch), 100, appended::complete);
+
+        assertThat(appended.get()).isInstanceOf(FollowerOutcome.Position.class);
+        assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(100);
+    }
+
     private void followExpiry(FollowerTerm term) throws Exception {
         var done = new CompletableFuture<FollowerOutcome>();
         partition.followExpiry(term, 50, done::complete);
