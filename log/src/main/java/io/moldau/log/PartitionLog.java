@@ -311,7 +311,7 @@ public final class PartitionLog implements ScrubbedLog {
             content.ensureOpen();
             activeSegment.rollWritten();
         } catch (IOException e) {
-            throw failed(e);
+            throw home.unlessFull(e);
         } finally {
             content.unlock();
         }

@@ -137,7 +137,11 @@ final class FollowerAppends {
     private void endCopy() {
         copying = false;
         if (log.config().compact() && log.expiredBelow() > 0) {
-            log.roll();
+            try {
+                log.roll();
+            } catch (ApiException e) {
+                LOG.info("A copied log was not rolled partition={} reason={}", log.topicPartition(), e.getMessage());
+            }
         }
     }
 

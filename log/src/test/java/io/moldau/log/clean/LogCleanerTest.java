@@ -1,8 +1,10 @@
 package io.moldau.log.clean;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
@@ -588,6 +590,19 @@ class LogCleanerTest {
         // Its replacement does not inherit that.
         assertThat(fixture.dirs().setAsideCorrupt(log().topicPartition())).isNotNull();
         assertThat(fixture.dirs().cleaner().uncleanable()).isEmpty();
+    }
+
+    @Test
+    void aFullDiskFailsOnlyTheRoll() {
+        write(new BatchBuilder().producer(7, (short) 0, 0), "a", "1");
+        storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY));
+
+        assertThatThrownBy(log()::roll).isInstanceOf(ApiException.class).hasMessageContaining("is full");
+
+        storage.capacity(Long.MAX_VALUE);
+        write("a", "2");
+        assertThat(clean()).isTrue();
+        assertThat(contents()).containsExactly("1:a=2");
     }
 
     @Test
