@@ -3,6 +3,7 @@ package io.moldau.wire.record;
 import io.moldau.wire.protocol.MalformedMessageException;
 import java.io.IOException;
 import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyError;
 
 /// Snappy as Kafka's clients write it: either in the framing of snappy-java (a 16-byte header, then blocks that each
 /// follow their compressed length, and perhaps another header), or as one block without any framing, which librdkafka
@@ -137,6 +138,9 @@ final class SnappyDecompressor implements Decompressor {
             blockEnd = Snappy.uncompress(in, 0, length, block, 0);
         } catch (IOException e) {
             throw new MalformedMessageException("Records are not valid snappy data: " + e.getMessage());
+        } catch (SnappyError e) {
+            // As the other codecs report a missing native library.
+            throw new LinkageError("Snappy is not available: " + e.getMessage(), e);
         }
     }
 
