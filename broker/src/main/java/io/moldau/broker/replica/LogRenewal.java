@@ -1,11 +1,13 @@
 package io.moldau.broker.replica;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.common.time.Time;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.Map;
@@ -188,7 +190,12 @@ public final class LogRenewal {
                 log.isOutdated() ? "deleted keys could otherwise come back" : log.refusal());
         giveUp(log);
         partitions.forget(partition);
-        logs.setAsideCorrupt(partition);
+        try {
+            logs.setAsideCorrupt(partition);
+        } catch (ApiException | StorageException e) {
+            // The partition comes back with its old log, and the next look tries again.
+            LOG.warn("A log cannot be set aside now partition={} reason={}", partition, e.getMessage());
+        }
         return true;
     }
 }

@@ -627,7 +627,13 @@ public final class LogDirs implements AutoCloseable {
         }
         long highWatermark = log.lastKnownHighWatermark();
         int leaderEpoch = corruptLogs.epochAt(log, highWatermark - 1);
-        var kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
+        Path kept;
+        try {
+            kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
+        } catch (ApiException full) {
+            logs.putIfAbsent(partition, log);
+            throw full;
+        }
         if (kept == null) {
             return null;
         }

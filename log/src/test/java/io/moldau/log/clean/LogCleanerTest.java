@@ -593,6 +593,20 @@ class LogCleanerTest {
     }
 
     @Test
+    void aLogThatAFullDiskKeepsFromBeingSetAsideStays() {
+        write("a", "1");
+        var log = log();
+        storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY));
+
+        assertThatThrownBy(() -> fixture.dirs().setAsideCorrupt(log.topicPartition()))
+                .isInstanceOf(ApiException.class);
+
+        assertThat(fixture.dirs().get(log.topicPartition())).isSameAs(log);
+        storage.capacity(Long.MAX_VALUE);
+        assertThat(fixture.dirs().setAsideCorrupt(log.topicPartition())).isNotNull();
+    }
+
+    @Test
     void aFullDiskFailsOnlyTheRoll() {
         write(new BatchBuilder().producer(7, (short) 0, 0), "a", "1");
         storage.capacity(storage.totalBytes(DIRECTORY) - storage.usableBytes(DIRECTORY));
