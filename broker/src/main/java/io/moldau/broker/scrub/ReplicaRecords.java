@@ -73,8 +73,8 @@ public final class ReplicaRecords implements SoundRecords {
         var brokers = new LinkedHashSet<Integer>();
         brokers.add(partition.leader());
         brokers.addAll(partition.isr());
-        // Whatever its cleanup.policy is now, it may have been compacted.
-        PartitionLog local = log instanceof PartitionLog it ? it : null;
+        // Without compaction no tombstone deletes a key, and a new replica could never show that it has compacted.
+        PartitionLog local = log instanceof PartitionLog it && it.config().compact() ? it : null;
         boolean unknown = false;
         boolean incompatible = false;
         for (int broker : brokers) {
@@ -97,8 +97,7 @@ public final class ReplicaRecords implements SoundRecords {
                         log.topicPartition(),
                         broker,
                         offset);
-            } else if (local == null
-                    || accept(local, new Replica(point.getAsLong(), batches.expiredBelow()), offset, upTo)) {
+            } else if (local == null || accept(local, new Replica(point.getAsLong(), batches.expiredBelow()), offset)) {
                 return batches.bytes();
             } else {
                 incompatible = true;
@@ -131,12 +130,12 @@ public final class ReplicaRecords implements SoundRecords {
         };
     }
 
-    private static boolean accept(PartitionLog log, Replica source, long offset, long upTo) {
+    private static boolean accept(PartitionLog log, Replica source, long offset) {
         var own = new Replica(Math.max(log.cleanedUpTo(), log.logStartOffset()), log.expiredBelow());
-        boolean compatible = SourceCheck.isCompatible(own, source, offset, upTo);
+        boolean compatible = SourceCheck.isCompatible(own, source, offset);
         if (compatible) {
             // The repaired range lacks the tombstones that the source has dropped.
-            log.raiseExpiredBelow(Math.min(source.expiredBelow(), own.compactedUpTo()));
+            log.raiseExpiredBelow(source.expiredBelow());
         }
         return compatible;
     }

@@ -17,11 +17,12 @@ final class SourceCheck {
     private SourceCheck() {}
 
     /// @param from the first corrupt offset
-    /// @param upTo the offset after the last one
-    static boolean isCompatible(Replica log, Replica source, long from, long upTo) {
-        boolean mayRestoreValues = from < log.expiredBelow() && source.compactedUpTo() < log.expiredBelow();
-        boolean mayLoseTombstones =
-                from < source.expiredBelow() && log.compactedUpTo() < Math.min(upTo, source.expiredBelow());
-        return !mayRestoreValues && !mayLoseTombstones;
+    static boolean isCompatible(Replica log, Replica source, long from) {
+        return hasCompactedFor(source, log, from) && hasCompactedFor(log, source, from);
+    }
+
+    /// Past the corrupt range is not enough: a marker is needed until later records have replaced its transaction's.
+    private static boolean hasCompactedFor(Replica replica, Replica other, long from) {
+        return from >= other.expiredBelow() || replica.compactedUpTo() >= other.expiredBelow();
     }
 }

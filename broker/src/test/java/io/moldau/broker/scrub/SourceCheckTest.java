@@ -8,16 +8,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SourceCheckTest {
 
-    /// Offsets 10 to 19 are corrupt.
+    /// The corrupt range begins at offset 10.
     @ParameterizedTest
     @CsvSource({
         "50, 30, 30,  0, true",
         "50, 30, 29,  0, false",
         "50, 30,  0, 30, true",
         "50, 10,  0,  0, true",
-        "20,  0, 50, 30, true",
-        "19,  0, 50, 30, false",
-        "15,  0, 50, 15, true",
+        "30,  0, 50, 30, true",
+        "29,  0, 50, 30, false",
         " 0,  0, 50, 10, true"
     })
     void eachLogMustHaveCompactedPastWhatTheOtherHasDropped(
@@ -25,6 +24,6 @@ class SourceCheckTest {
         var log = new Replica(cleaned, expired);
         var source = new Replica(sourceCleaned, sourceExpired);
 
-        assertThat(SourceCheck.isCompatible(log, source, 10, 20)).isEqualTo(expected);
+        assertThat(SourceCheck.isCompatible(log, source, 10)).isEqualTo(expected);
     }
 }
