@@ -30,6 +30,7 @@ final class FollowerAppends {
 
     private final Partition partition;
     private final PartitionLog log;
+    private final CompactedCopy compactedCopy;
 
     /// Owned by the mailbox: steps of this follower that wait until what they wrote is durable.
     private final Deque<UnforcedStep> unforced = new ArrayDeque<>();
@@ -62,6 +63,7 @@ final class FollowerAppends {
     FollowerAppends(Partition partition) {
         this.partition = partition;
         this.log = partition.log();
+        this.compactedCopy = new CompactedCopy(log);
         this.endAtStart = log.view().logEndOffset();
     }
 
@@ -111,10 +113,16 @@ final class FollowerAppends {
                     this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
                         copying |= isEmpty();
-                        appendFetched(records.buffer(), fetchOffset, term.leaderEpoch());
+                        ByteBuffer batches = copying
+                                ? compactedCopy.beforeAppend(
+                                        records.buffer(),
+                                        partition.services.time().milliseconds())
+                                : records.buffer();
+                        appendFetched(batches, fetchOffset, term.leaderEpoch());
                         fetchedFrom = term.leaderId();
                         if (copying && hasCaughtUp()) {
-                            endCopy();
+                            copying = false;
+                            compactedCopy.caughtUp();
                         }
                     }
                     partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
@@ -129,19 +137,6 @@ final class FollowerAppends {
             partition.diskThreads().execute(() -> runHere(step));
         } else {
             partition.mailbox.submit(step);
-        }
-    }
-
-    /// Inside the mailbox. The copy may be one segment, which the cleaner would not take for days. Until it has been
-    /// compacted it holds back the other replicas' tombstones, and may be ruled out for their repairs.
-    private void endCopy() {
-        copying = false;
-        if (log.config().compact() && log.expiredBelow() > 0) {
-            try {
-                log.roll();
-            } catch (ApiException e) {
-                LOG.info("A copied log was not rolled partition={} reason={}", log.topicPartition(), e.getMessage());
-            }
         }
     }
 

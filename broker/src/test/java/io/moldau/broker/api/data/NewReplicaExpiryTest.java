@@ -10,6 +10,7 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +35,7 @@ class NewReplicaExpiryTest {
         node = new DataNode(directory);
         node.createTopic("t", 1);
         partition = node.partition("t", 0);
-        var batch = DataApisTest.batch(1, 3);
-        RecordBatch.at(batch).setPartitionLeaderEpoch(EPOCH);
-        var appended = new CompletableFuture<FollowerOutcome>();
-        partition.appendAsFollower(follow(2, EPOCH), 0, HeapRecords.of(batch), 100, appended::complete);
-        assertThat(appended.get()).isInstanceOf(FollowerOutcome.Position.class);
+        append(follow(2, EPOCH), 0, batch(0, 1, 3));
     }
 
     @AfterEach
@@ -64,20 +61,53 @@ class NewReplicaExpiryTest {
 
     @Test
     void theCompleteCopyIsRolledSoThatItCanBeCompacted() throws Exception {
+        FollowerTerm term = followCompacted(0);
+
+        append(term, 3, batch(3, 1, 97));
+
+        assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(100);
+    }
+
+    @Test
+    void recordsWithinTheCompactionLagBeginASegment() throws Exception {
+        FollowerTerm term = followCompacted(60_000);
+        ByteBuffer old = batch(3, 1, 7);
+        ByteBuffer young = batch(10, Long.MAX_VALUE / 2, 5);
+        var both = ByteBuffer.allocate(old.remaining() + young.remaining());
+
+        append(term, 3, both.put(old).put(young.duplicate()).flip());
+        assertThat(partition.logEndOffset()).isEqualTo(10);
+        append(term, 10, young);
+        append(term, 15, batch(15, Long.MAX_VALUE / 2, 5));
+
+        assertThat(partition.logEndOffset()).isEqualTo(20);
+        assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(10);
+    }
+
+    private FollowerTerm followCompacted(long lagMs) throws Exception {
         FollowerTerm term = follow(2, EPOCH);
         followExpiry(term);
+        var config = partition.log().config().toBuilder();
         partition
                 .log()
-                .updateConfig(partition.log().config().toBuilder().compact(true).build());
-        var batch = DataApisTest.batch(1, 97);
-        RecordBatch.at(batch).setBaseOffset(3);
+                .updateConfig(config.compact(true)
+                        .minCompactionLagMs(lagMs)
+                        .segmentMs(Long.MAX_VALUE)
+                        .build());
+        return term;
+    }
+
+    private static ByteBuffer batch(long offset, long timestamp, int count) {
+        ByteBuffer batch = DataApisTest.batch(timestamp, count);
+        RecordBatch.at(batch).setBaseOffset(offset);
         RecordBatch.at(batch).setPartitionLeaderEpoch(EPOCH);
+        return batch;
+    }
+
+    private void append(FollowerTerm term, long offset, ByteBuffer batches) throws Exception {
         var appended = new CompletableFuture<FollowerOutcome>();
-
-        partition.appendAsFollower(term, 3, HeapRecords.of(batch), 100, appended::complete);
-
+        partition.appendAsFollower(term, offset, HeapRecords.of(batches), 100, appended::complete);
         assertThat(appended.get()).isInstanceOf(FollowerOutcome.Position.class);
-        assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(100);
     }
 
     private void followExpiry(FollowerTerm term) throws Exception {
