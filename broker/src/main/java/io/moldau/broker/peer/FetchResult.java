@@ -1,6 +1,5 @@
 package io.moldau.broker.peer;
 
-import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiError;
 import io.moldau.common.Errors;
 import io.moldau.wire.message.FetchResponseData;

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.data;
 
 import io.moldau.broker.delayed.Deadlines.Deadline;
+import io.moldau.broker.peer.ExpiredTag;
 import io.moldau.broker.peer.PartitionClient;
 import io.moldau.broker.replica.FetchIsolation;
 import io.moldau.broker.replica.FileReads;
@@ -8,7 +9,6 @@ import io.moldau.broker.replica.Partition;
 import io.moldau.broker.replica.PartitionRead;
 import io.moldau.broker.replica.PartitionRegistry;
 import io.moldau.broker.replica.RecordParts;
-import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.broker.request.RequestContext;
 import io.moldau.broker.request.Sendfile;
 import io.moldau.common.ApiException;

@@ -2,8 +2,8 @@ package io.moldau.broker.component.backup;
 
 import io.moldau.broker.backup.BackupStore;
 import io.moldau.broker.component.NodeContext;
+import io.moldau.broker.peer.ExpiredTag;
 import io.moldau.broker.peer.PartitionClient;
-import io.moldau.broker.replica.fetch.ExpiredTag;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.piece.PieceIndex;

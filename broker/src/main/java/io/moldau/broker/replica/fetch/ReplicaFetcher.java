@@ -1,6 +1,7 @@
 package io.moldau.broker.replica.fetch;
 
 import io.moldau.broker.metadata.HungUpBrokers;
+import io.moldau.broker.peer.ExpiredTag;
 import io.moldau.broker.replica.Durability;
 import io.moldau.broker.replica.FollowerCallback;
 import io.moldau.broker.replica.FollowerOutcome;

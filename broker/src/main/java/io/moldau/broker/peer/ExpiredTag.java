@@ -1,4 +1,4 @@
-package io.moldau.broker.replica.fetch;
+package io.moldau.broker.peer;
 
 import io.moldau.wire.message.FetchResponseData.PartitionData;
 import io.moldau.wire.protocol.RawTaggedFields;
