@@ -14,6 +14,7 @@ final class CompactedCopy {
     private static final Logger LOG = LoggerFactory.getLogger(CompactedCopy.class);
 
     private final PartitionLog log;
+    private boolean reachedLag;
     private boolean rolledAtLag;
 
     CompactedCopy(PartitionLog log) {
@@ -28,23 +29,37 @@ final class CompactedCopy {
         if (rolledAtLag || lagMs == 0 || !applies()) {
             return bytes;
         }
-        var batches = new RecordBatches(bytes.duplicate());
-        int oldEnd = bytes.position();
-        while (batches.tryNext() == RecordBatches.Step.BATCH) {
-            if (batches.batch().maxTimestamp() > nowMs - lagMs) {
-                if (oldEnd > bytes.position()) {
-                    return bytes.duplicate().limit(oldEnd);
-                }
-                rolledAtLag = true;
-                roll();
-                break;
+        if (!reachedLag) {
+            int oldEnd = endOfOld(bytes, nowMs - lagMs);
+            if (oldEnd < 0) {
+                return bytes;
             }
-            oldEnd = batches.nextPosition();
+            // Remembered, as a steady producer always has more batches that have just become old.
+            reachedLag = true;
+            if (oldEnd > bytes.position()) {
+                return bytes.duplicate().limit(oldEnd);
+            }
         }
+        rolledAtLag = true;
+        roll();
         return bytes;
     }
 
+    /// The position of the first batch after that time, -1 if there is none.
+    private static int endOfOld(ByteBuffer bytes, long timeMs) {
+        var batches = new RecordBatches(bytes.duplicate());
+        int end = bytes.position();
+        while (batches.tryNext() == RecordBatches.Step.BATCH) {
+            if (batches.batch().maxTimestamp() > timeMs) {
+                return end;
+            }
+            end = batches.nextPosition();
+        }
+        return -1;
+    }
+
     void caughtUp() {
+        reachedLag = false;
         rolledAtLag = false;
         if (applies()) {
             roll();

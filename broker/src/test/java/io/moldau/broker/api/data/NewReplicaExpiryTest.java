@@ -71,17 +71,23 @@ class NewReplicaExpiryTest {
     @Test
     void recordsWithinTheCompactionLagBeginASegment() throws Exception {
         FollowerTerm term = followCompacted(60_000);
-        ByteBuffer old = batch(3, 1, 7);
-        ByteBuffer young = batch(10, Long.MAX_VALUE / 2, 5);
-        var both = ByteBuffer.allocate(old.remaining() + young.remaining());
-
-        append(term, 3, both.put(old).put(young.duplicate()).flip());
+        append(term, 3, oldAndYoung(3, 7));
         assertThat(partition.logEndOffset()).isEqualTo(10);
-        append(term, 10, young);
-        append(term, 15, batch(15, Long.MAX_VALUE / 2, 5));
+
+        // Its first batch has become old meanwhile.
+        append(term, 10, oldAndYoung(10, 5));
 
         assertThat(partition.logEndOffset()).isEqualTo(20);
         assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(10);
+    }
+
+    private static ByteBuffer oldAndYoung(long offset, int oldRecords) {
+        ByteBuffer old = batch(offset, 1, oldRecords);
+        ByteBuffer young = batch(offset + oldRecords, Long.MAX_VALUE / 2, 5);
+        return ByteBuffer.allocate(old.remaining() + young.remaining())
+                .put(old)
+                .put(young)
+                .flip();
     }
 
     private FollowerTerm followCompacted(long lagMs) throws Exception {
