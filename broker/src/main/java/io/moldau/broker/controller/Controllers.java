@@ -199,13 +199,15 @@ public final class Controllers implements AutoCloseable {
     private void learned(int leaderId, int epoch, List<ControllerAddress> known) {
         int before = directory.leaderId();
         if (directory.learned(leaderId, epoch, known) && before >= 0) {
-            deposed(before);
+            leaveAllBut(leaderId);
         }
     }
 
-    private synchronized void deposed(int id) {
+    /// During an election a request tries the followers too, and one of them may hang.
+    private synchronized void leaveAllBut(int leaderId) {
         for (RemoteController remote : remotes.values()) {
-            if (remote.address().id() == id) {
+            if (remote.address().id() != ControllerAddress.UNKNOWN
+                    && remote.address().id() != leaderId) {
                 remote.deposed();
             }
         }

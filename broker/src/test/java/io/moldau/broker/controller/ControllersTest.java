@@ -172,6 +172,26 @@ class ControllersTest {
     }
 
     @Test
+    void aFollowerThatHangsIsLeftAsSoonAsMetadataNamesTheNextLeader() {
+        Controllers controllers = three();
+        member(1).leaderId = 1;
+        controllers.metadata().current().fetchMetadata(FetchMetadataRequest.getDefaultInstance());
+        network.hang(2);
+        CompletableFuture<BrokerHeartbeatResponse> response =
+                controllers.active().heartbeat(HEARTBEAT);
+        pass(200);
+        assertThat(response).isNotDone();
+        member(3).active = true;
+        for (int id : List.of(1, 3)) {
+            member(id).leaderId = 3;
+            member(id).epoch = 2;
+        }
+        controllers.metadata().current().fetchMetadata(FetchMetadataRequest.getDefaultInstance());
+        pass(100);
+        assertThat(response).isCompleted();
+    }
+
+    @Test
     void metadataComesFromThisProcessWhileItKnowsALeader() {
         FakeQuorumMember own = member(1);
         own.leaderId = 2;
