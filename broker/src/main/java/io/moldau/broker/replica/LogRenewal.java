@@ -109,6 +109,7 @@ public final class LogRenewal {
                 assignments.found(partition);
             }
         });
+        partitions.retryOffline(gate);
         setAside.look();
     }
 

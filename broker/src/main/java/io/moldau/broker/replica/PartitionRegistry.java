@@ -52,6 +52,7 @@ public final class PartitionRegistry implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final Partition.Services services;
     private final ProduceLatency produceLatency;
+    private final OpenRetries openRetries;
     private volatile LogRemovals removals;
     private final Map<TopicPartition, HostedPartition> hosted = new ConcurrentHashMap<>();
 
@@ -115,6 +116,7 @@ public final class PartitionRegistry implements AutoCloseable {
         this.logs = logs;
         this.directoryIds = Map.copyOf(directoryIds);
         this.image = image;
+        this.openRetries = new OpenRetries(time);
         this.peerActivity = new PeerActivity(time::nanoseconds);
         this.produceLatency = new ProduceLatency(time);
         this.services = new Partition.Services(
@@ -308,26 +310,42 @@ public final class PartitionRegistry implements AutoCloseable {
         finishTrashing(TrashNames.of(id.topicId(), id.partition()));
         if (isInFailedDirectory(id, registration)) {
             LOG.error("The log directory has failed topic={} partition={}", id.topic(), id.partition());
-            hosted.put(
-                    id.topicPartition(),
-                    new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
+            settle(id, new HostedPartition.Offline("the log directory it is in failed or was not there at the start"));
             return null;
         }
         try {
             PartitionLog log = logs.getOrCreate(id, settings.log());
             var partition = new Partition(id, log, settings, services);
-            hosted.put(id.topicPartition(), new HostedPartition.Online(partition));
+            settle(id, new HostedPartition.Online(partition));
             return partition;
         } catch (StorageException e) {
             LOG.error("No log for topic={} partition={} cause={}", id.topic(), id.partition(), e.getMessage());
-            hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
+            settle(id, new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
         } catch (ApiException e) {
             // The others have nothing to do with it.
-            LOG.error(
-                    "A log cannot be used topic={} partition={} reason={}", id.topic(), id.partition(), e.getMessage());
+            if (openRetries.failed(id.topicPartition())) {
+                LOG.error(
+                        "A log cannot be used and will be retried topic={} partition={} reason={}",
+                        id.topic(),
+                        id.partition(),
+                        e.getMessage());
+            }
             hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
+        }
+    }
+
+    private void settle(TopicIdPartition id, HostedPartition result) {
+        openRetries.remove(id.topicPartition());
+        hosted.put(id.topicPartition(), result);
+    }
+
+    /// Opens offline replicas again whose cause may have passed. Called periodically.
+    void retryOffline(RecoveryGate gate) {
+        for (TopicPartition partition : openRetries.takeDue()) {
+            // Once it is forgotten here, the metadata adds it like a new replica.
+            gate.again(partition, () -> openRetries.contains(partition) && hosted.remove(partition) != null);
         }
     }
 
@@ -422,6 +440,7 @@ public final class PartitionRegistry implements AutoCloseable {
     /// @return whether the replica was online, so that `files` is called
     private boolean remove(TopicPartition partition, Consumer<TopicPartition> files) {
         followed.remove(partition);
+        openRetries.remove(partition);
         HostedPartition gone = hosted.remove(partition);
         if (gone instanceof HostedPartition.Online(Partition it)) {
             it.retire(Errors.NOT_LEADER_OR_FOLLOWER);
