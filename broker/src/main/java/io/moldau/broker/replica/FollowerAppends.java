@@ -53,9 +53,12 @@ final class FollowerAppends {
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
-    /// Owned by the mailbox: whether this process began the log as an empty one, and has neither caught up nor
-    /// changed its leader since. The first leader may have been restored, with values that others have deleted.
+    /// Owned by the mailbox: whether this process began the log as an empty one and has not caught up since.
     private boolean copying;
+
+    /// Owned by the mailbox: whether that copy has had one leader only. An earlier one may have been restored, with
+    /// values that the others have deleted.
+    private boolean hasOneSource;
 
     /// Where the log ended when this process found it.
     private final long endAtStart;
@@ -86,7 +89,7 @@ final class FollowerAppends {
         if (leaderEpoch > partition.role().leaderEpoch() + 2
                 || (leader != PartitionRegistration.NO_LEADER && leader != fetchedFrom)) {
             fetchedFrom = -1;
-            copying = false;
+            hasOneSource = false;
         }
     }
 
@@ -112,7 +115,10 @@ final class FollowerAppends {
                 outcome = carryOut(term, () -> {
                     this.leaderHighWatermark = leaderHighWatermark;
                     if (log.view().logEndOffset() == fetchOffset && size > 0) {
-                        copying |= isEmpty();
+                        if (isEmpty()) {
+                            copying = true;
+                            hasOneSource = true;
+                        }
                         ByteBuffer batches = copying
                                 ? compactedCopy.beforeAppend(
                                         records.buffer(),
@@ -231,7 +237,7 @@ final class FollowerAppends {
     /// Any other log that ends this early was restored, or removed and assigned again. It may have deleted records.
     void followExpiry(FollowerTerm term, long expiredBelow, FollowerCallback callback) {
         stepThatWaits(term, callback, () -> {
-            if (!inSync && !copying && !isEmpty()) {
+            if (!inSync && !(copying && hasOneSource) && !isEmpty()) {
                 log.setOutdated(true);
                 throw new ApiException(
                         Errors.OFFSET_OUT_OF_RANGE,

@@ -69,6 +69,15 @@ class NewReplicaExpiryTest {
     }
 
     @Test
+    void itIsRolledAlsoIfItsLeaderHasChanged() throws Exception {
+        followCompacted(0);
+
+        append(follow(3, EPOCH + 1), 3, batch(3, 1, 97));
+
+        assertThat(partition.log().view().activeSegmentBaseOffset()).isEqualTo(100);
+    }
+
+    @Test
     void recordsWithinTheCompactionLagBeginASegment() throws Exception {
         FollowerTerm term = followCompacted(60_000);
         append(term, 3, oldAndYoung(3, 7));
