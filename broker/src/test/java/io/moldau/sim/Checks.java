@@ -143,6 +143,7 @@ final class Checks {
                 }
             }
         }
+        now.isr().forEach(replica -> logs.mirror(replica, id).joinedIsr());
         leaders.registered(id, now);
     }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Logs match: two records with the same offset and epoch are the same record, on whichever replica and whenever,
 /// and have the same record before them. A replica never cuts off what is committed, except by losing its power or
-/// because it is a replica no more. What compaction took away counts as what was committed there: that it could go,
-/// those tell who load the log.
+/// because it is a replica no more; a first copy may begin again if its files are kept. What compaction took away
+/// counts as what was committed there: that it could go, those tell who load the log.
 final class LogChecker {
 
     private record Position(TopicIdPartition partition, int offset, int epoch) {}
@@ -131,7 +131,7 @@ final class LogChecker {
         cluster.log().note(node, "cut", id.topicPartition(), mirror.size(), to);
         if (mirror.isLossPossible()) {
             mirror.lookedAtAfterLoss(true);
-        } else if (!mirror.isTakenAway()) {
+        } else if (!mirror.isTakenAway() && !(to == 0 && mirror.isFirstCopy() && isSetAside(node, id))) {
             History history = cluster.checks().commits().history(id);
             long end = Math.min(Math.min(mirror.size(), history.size()), seen.mayLackFrom);
             for (int offset = to; offset < end; offset++) {
@@ -145,6 +145,15 @@ final class LogChecker {
             }
         }
         mirror.cut(to);
+    }
+
+    private static boolean isSetAside(SimulatedNode node, TopicIdPartition id) {
+        SimulatedNode.Process process = node.process();
+        SimulatedNode.Broker broker = process == null ? null : process.broker();
+        return broker != null
+                && broker.view().logs().corruptLogs().pending().stream()
+                        .anyMatch(it -> it.topicId().equals(id.topicId())
+                                && it.partition().partition() == id.partition());
     }
 
     private void read(SimulatedNode node, TopicIdPartition id, Partition partition, ReplicaMirror mirror, int end) {

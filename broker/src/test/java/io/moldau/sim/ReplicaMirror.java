@@ -12,6 +12,7 @@ final class ReplicaMirror {
     private boolean lossPossible;
     private long lostUnder = -1;
     private boolean takenAway;
+    private boolean firstCopy = true;
     private long endAtFailure;
 
     int size() {
@@ -43,6 +44,16 @@ final class ReplicaMirror {
     /// A reassignment took the replica away: its log is to be deleted, and a later one begins anew.
     void takenAway() {
         takenAway = true;
+        firstCopy = true;
+    }
+
+    void joinedIsr() {
+        firstCopy = false;
+    }
+
+    /// Whether the replica has not been in the ISR since it was assigned, so that no commit has depended on it.
+    boolean isFirstCopy() {
+        return firstCopy;
     }
 
     boolean isTakenAway() {
