@@ -35,30 +35,20 @@ final class SetAsideLogs {
 
     private static final long STALLED_MINUTES = 5;
 
-    /// Long enough for the disk's level to follow the last append.
-    private static final long ADVANCING_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     /// Where the new log has ended since then.
-    ///
-    /// @param advanced whether it was seen to end earlier before
-    private record Progress(long endOffset, long sinceNanos, boolean advanced) {}
-
-    /// How the new log is doing.
-    enum Copy {
-        ADVANCING,
-        IDLE,
-        STALLED
-    }
+    private record Progress(long endOffset, long sinceNanos) {}
 
     /// What happens to the old log while its replica is not in sync.
     enum Fate {
         WAIT,
+        DELETE_COPIED,
         RELEASE,
         KEEP;
 
-        /// A single other copy may have a corrupt batch that nobody has read yet. So the old log is deleted only
-        /// when the new one has filled the disk, which would stop all partitions on it.
-        static Fate of(PartitionRegistration partition, int localId, IntPredicate active, SpaceLevel space, Copy copy) {
+        /// A single other copy may have a corrupt batch that nobody has read yet. So a disk that is short of
+        /// space then gets back only what has been copied.
+        static Fate of(
+                PartitionRegistration partition, int localId, IntPredicate active, SpaceLevel space, boolean stalled) {
             long others = partition.isr().stream()
                     .filter(id -> id != localId && active.test(id))
                     .count();
@@ -66,11 +56,12 @@ final class SetAsideLogs {
                 return WAIT;
             }
             if (!partition.replicas().contains(localId)) {
-                return others == 1 && copy == Copy.STALLED ? KEEP : RELEASE;
+                return others == 1 && stalled ? KEEP : RELEASE;
             }
-            boolean needsSpace =
-                    others == 1 ? space == SpaceLevel.FULL && copy == Copy.ADVANCING : space != SpaceLevel.AMPLE;
-            return needsSpace ? RELEASE : WAIT;
+            if (space == SpaceLevel.AMPLE) {
+                return WAIT;
+            }
+            return others == 1 ? DELETE_COPIED : RELEASE;
         }
     }
 
@@ -136,7 +127,13 @@ final class SetAsideLogs {
                 }
             }
         } else {
-            switch (Fate.of(registration, localId, image.cluster()::isActive, folders.space(corrupt), copy(corrupt))) {
+            switch (Fate.of(
+                    registration, localId, image.cluster()::isActive, folders.space(corrupt), isStalled(corrupt))) {
+                case DELETE_COPIED -> {
+                    if (newLog(corrupt) instanceof PartitionLog log) {
+                        folders.deleteCopiedSegments(corrupt, log);
+                    }
+                }
                 case RELEASE -> folders.release(corrupt);
                 case KEEP -> folders.keep(corrupt);
                 case WAIT -> {}
@@ -144,13 +141,9 @@ final class SetAsideLogs {
         }
     }
 
-    private Copy copy(CorruptLog corrupt) {
+    private boolean isStalled(CorruptLog corrupt) {
         Progress last = progress.get(corrupt);
-        long idleNanos = last == null ? 0 : time.nanoseconds() - last.sinceNanos();
-        if (idleNanos >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES)) {
-            return Copy.STALLED;
-        }
-        return last != null && last.advanced() && idleNanos < ADVANCING_NANOS ? Copy.ADVANCING : Copy.IDLE;
+        return last != null && time.nanoseconds() - last.sinceNanos() >= TimeUnit.MINUTES.toNanos(STALLED_MINUTES);
     }
 
     /// An undelete can change the name.
@@ -160,18 +153,22 @@ final class SetAsideLogs {
                 : image.topics().topic(corrupt.topicId());
     }
 
-    private void noteProgress(CorruptLog corrupt) {
+    private @Nullable PartitionLog newLog(CorruptLog corrupt) {
         TopicImage topic = topicOf(corrupt, partitions.image());
         PartitionLog log = topic == null
                 ? null
                 : logs.get(new TopicPartition(topic.name(), corrupt.partition().partition()));
-        long end = log == null || log.isInDoubt() ? -1 : log.logEndOffset();
+        return topic == null || log == null || log.isInDoubt() || !log.topicId().equals(topic.id()) ? null : log;
+    }
+
+    private void noteProgress(CorruptLog corrupt) {
+        long end = newLog(corrupt) instanceof PartitionLog log ? log.logEndOffset() : -1;
         long now = time.nanoseconds();
         Progress last = progress.get(corrupt);
         if (last == null
                 || (end >= 0 && end != last.endOffset())
                 || partitions.image().trash().contains(corrupt.topicId())) {
-            progress.put(corrupt, new Progress(end, now, last != null && end > Math.max(last.endOffset(), 0)));
+            progress.put(corrupt, new Progress(end, now));
         }
     }
 
@@ -184,7 +181,7 @@ final class SetAsideLogs {
                     key,
                     setAside + ", and the disk is too full for its new copy. This folder may hold the only intact copy"
                             + " of records: move it to another disk, or free other space.");
-        } else if (copy(corrupt) == Copy.STALLED) {
+        } else if (isStalled(corrupt)) {
             hazards.raise(
                     Hazard.STRAY_LOGS,
                     key,

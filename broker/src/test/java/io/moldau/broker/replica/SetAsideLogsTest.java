@@ -2,7 +2,6 @@ package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.replica.SetAsideLogs.Copy;
 import io.moldau.broker.replica.SetAsideLogs.Fate;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
@@ -51,6 +50,8 @@ class SetAsideLogsTest {
     private static final int NO_LEADER = PartitionRegistration.NO_LEADER;
 
     private final MockTime time = new MockTime();
+    private final Random random = new Random(1);
+    private final SimulatedStorage storage = new SimulatedStorage(time, random);
     private final Hazards hazards = new Hazards();
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private MetadataImage image = MetadataImage.EMPTY;
@@ -62,13 +63,7 @@ class SetAsideLogsTest {
 
     @BeforeEach
     void setAside() throws IOException {
-        var random = new Random(1);
-        logs = LogDirs.open(
-                List.of(Path.of("/data")),
-                new SimulatedStorage(time, random),
-                time,
-                LogDirsConfig.defaults(random),
-                LogMetrics.NONE);
+        logs = LogDirs.open(List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
         partitions = new PartitionRegistry(
                 1,
                 logs,
@@ -84,7 +79,7 @@ class SetAsideLogsTest {
                 .setTopicId(MetadataRecords.id(TOPIC))
                 .build()));
         change(1, List.of(1), List.of());
-        append();
+        append().roll();
         append().setHighWatermark(2);
         partitions.forget(PARTITION);
         assertThat(logs.setAsideCorrupt(PARTITION)).isNotNull();
@@ -171,18 +166,22 @@ class SetAsideLogsTest {
         assertThat(logs.strays().values()).allMatch(List::isEmpty);
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 0", "10, 1"})
-    void aFullDiskReleasesTheFolderOnlyIfItsOwnCopyHasJustAdvanced(int secondsLater, int kept) {
+    @Test
+    void aFullDiskDeletesOnlyWhatHasBeenCopiedFromTheOnlyOtherReplica() throws IOException {
+        Path folder = logs.corruptLogs().pending().getFirst().path();
         copyOneRecordFromBroker2();
+        append();
+        lookAfterMinutes(0);
+        assertThat(storage.list(folder)).filteredOn(it -> it.endsWith(".log")).hasSize(2);
 
-        time.advanceMillis(TimeUnit.SECONDS.toMillis(secondsLater));
         assertThat(Objects.requireNonNull(logs.get(PARTITION)).space().ranOut(new IOException("staged")))
                 .isNotNull();
         setAside.look();
 
-        assertThat(logs.corruptLogs().pending()).hasSize(kept);
-        assertThat(hazards.count(Hazard.STRAY_LOGS)).isEqualTo(kept);
+        assertThat(storage.list(folder))
+                .filteredOn(it -> it.endsWith(".log"))
+                .containsExactly("00000000000000000001.log");
+        assertThat(hazards.count(Hazard.STRAY_LOGS)).isOne();
     }
 
     @Test
@@ -212,22 +211,24 @@ class SetAsideLogsTest {
     /// Brokers 2 and 3 are in sync.
     @ParameterizedTest
     @CsvSource({
-        "true,  2, AMPLE, ADVANCING, WAIT",
-        "true,  2, SHORT, IDLE,      RELEASE",
-        "true,  1, SHORT, ADVANCING, WAIT",
-        "true,  1, FULL,  ADVANCING, RELEASE",
-        "true,  1, FULL,  IDLE,      WAIT",
-        "true,  1, FULL,  STALLED,   WAIT",
-        "true,  0, FULL,  ADVANCING, WAIT",
-        "false, 2, AMPLE, STALLED,   RELEASE",
-        "false, 1, AMPLE, IDLE,      RELEASE",
-        "false, 1, FULL,  STALLED,   KEEP",
-        "false, 0, FULL,  IDLE,      WAIT"
+        "true,  2, AMPLE, false, WAIT",
+        "true,  2, SHORT, false, RELEASE",
+        "true,  1, AMPLE, false, WAIT",
+        "true,  1, SHORT, false, DELETE_COPIED",
+        "true,  1, FULL,  false, DELETE_COPIED",
+        "true,  1, FULL,  true,  DELETE_COPIED",
+        "true,  0, FULL,  false, WAIT",
+        "false, 2, AMPLE, true,  RELEASE",
+        "false, 1, AMPLE, false, RELEASE",
+        "false, 1, FULL,  true,  KEEP",
+        "false, 0, FULL,  false, WAIT"
     })
-    void theFateOfTheFolderDuringTheCopy(boolean assigned, int running, SpaceLevel space, Copy copy, Fate expected) {
+    void theFateOfTheFolderDuringTheCopy(
+            boolean assigned, int running, SpaceLevel space, boolean stalled, Fate expected) {
         var partition = registration(assigned ? List.of(1, 2, 3) : List.of(2, 3), 2, List.of(2, 3), List.of());
 
-        assertThat(Fate.of(partition, 1, id -> id <= running + 1, space, copy)).isEqualTo(expected);
+        assertThat(Fate.of(partition, 1, id -> id <= running + 1, space, stalled))
+                .isEqualTo(expected);
     }
 
     @Test

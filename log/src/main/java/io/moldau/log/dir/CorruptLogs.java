@@ -4,9 +4,14 @@ import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.space.SpaceLevel;
+import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
+import io.moldau.log.storage.LogStorage.Access;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -97,6 +102,45 @@ public final class CorruptLogs {
     /// Its records exist elsewhere: it is deleted a week after it was set aside, or when space is short.
     public void release(CorruptLog log) {
         rename(log, LogDirectory.damagedName(log.partition(), log.setAsideMs()), deleteLater);
+    }
+
+    /// Deletes the segments that the new log has copied, or has deleted by retention. Both logs together then need
+    /// about one segment more than one of them.
+    public void deleteCopiedSegments(CorruptLog log, PartitionLog copy) {
+        try {
+            List<Long> offsets = storage.list(log.path()).stream()
+                    .map(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG))
+                    .filter(offset -> offset >= 0 && offset <= copy.logEndOffset())
+                    .toList();
+            long start = copy.view().localLogStartOffset();
+            int copied = offsets.size() - 1;
+            while (copied > 0 && offsets.get(copied) > start && !hasFirstBatch(copy, log, offsets.get(copied))) {
+                copied--;
+            }
+            for (int i = 0; i < copied; i++) {
+                for (String index : SegmentFiles.INDEXES) {
+                    storage.delete(SegmentFiles.path(log.path(), offsets.get(i), index));
+                }
+                Path segment = SegmentFiles.path(log.path(), offsets.get(i), SegmentFiles.LOG);
+                storage.delete(segment);
+                LOG.info("Deleted a segment of a corrupt log, as it has been copied file={}", segment);
+            }
+        } catch (IOException e) {
+            LOG.debug("Deleting copied segments failed and will be retried path={}", log.path(), e);
+        }
+    }
+
+    /// Logs that have a batch of the same offset and leader epoch have the same records before it.
+    private boolean hasFirstBatch(PartitionLog copy, CorruptLog log, long segment) throws IOException {
+        var header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
+        try (LogFile file = storage.open(SegmentFiles.path(log.path(), segment, SegmentFiles.LOG), Access.READ)) {
+            if (file.read(header, 0) < RecordBatch.HEADER_SIZE) {
+                return false;
+            }
+        }
+        long offset = header.getLong(RecordBatch.BASE_OFFSET_OFFSET);
+        int epoch = header.getInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET);
+        return offset >= segment && offset < copy.logEndOffset() && epoch >= 0 && copy.epochForOffset(offset) == epoch;
     }
 
     /// It becomes a stray log, which only an operator deletes.

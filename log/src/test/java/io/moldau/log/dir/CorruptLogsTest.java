@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CorruptLogsTest {
@@ -28,7 +30,10 @@ class CorruptLogsTest {
 
     @BeforeEach
     void setAside() {
-        append(5, LogFixture.EPOCH);
+        for (int records : new int[] {2, 2, 1}) {
+            fixture.log().roll();
+            append(records, LogFixture.EPOCH);
+        }
         fixture.log().setHighWatermark(5);
         corrupt = Objects.requireNonNull(fixture.dirs().setAsideCorrupt(LogFixture.PARTITION.topicPartition()));
     }
@@ -71,6 +76,43 @@ class CorruptLogsTest {
         append(10, epoch);
 
         assertThat(corrupt.isContainedIn(fixture.log())).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, 3", "3, 0, 2", "4, 0, 2", "5, 0, 1", "9, 0, 1", "9, 1, 3", "9, -1, 3"})
+    void onlySegmentsWhoseRecordsTheNewLogHasAreDeleted(int copied, int epochDifference, int left) throws IOException {
+        append(copied, LogFixture.EPOCH + epochDifference);
+
+        fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
+
+        assertThat(segments()).containsExactlyElementsOf(List.of(0L, 2L, 4L).subList(3 - left, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aSegmentOfZerosIsNoEvidenceForTheOneBeforeIt(int bytes) throws IOException {
+        storage.overwrite(SegmentFiles.path(corrupt.path(), 4, SegmentFiles.LOG), new byte[bytes]);
+        append(5, LogFixture.EPOCH);
+
+        fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
+
+        assertThat(segments()).containsExactly(2L, 4L);
+    }
+
+    @Test
+    void segmentsBeforeTheStartOfTheNewLogAreDeleted() throws IOException {
+        fixture.log().truncateFullyAndStartAt(3);
+
+        fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
+
+        assertThat(segments()).containsExactly(2L, 4L);
+    }
+
+    private List<Long> segments() throws IOException {
+        return storage.list(corrupt.path()).stream()
+                .map(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG))
+                .filter(offset -> offset >= 0)
+                .toList();
     }
 
     @Test
