@@ -64,6 +64,8 @@ final class SimulatedAdmin extends SimulatedClient {
 
         record SetOfGroup(String group, String key, String value) implements Task {}
 
+        record SetOfBrokers(String key, String value) implements Task {}
+
         /// @param replicas null to call a move off
         record Reassign(TopicPartition partition, @Nullable List<Integer> replicas) implements Task {}
 
@@ -144,6 +146,11 @@ final class SimulatedAdmin extends SimulatedClient {
         next();
     }
 
+    void setOfBrokers(String key, String value) {
+        tasks.add(new Task.SetOfBrokers(key, value));
+        next();
+    }
+
     void readFromTheBeginning(String shareGroup) {
         tasks.add(new Task.FromTheBeginning(shareGroup));
         next();
@@ -220,6 +227,7 @@ final class SimulatedAdmin extends SimulatedClient {
                                 .build());
             case Task.SetOfGroup(String group, String key, String value) ->
                 set(task, new ConfigResource(ConfigResource.Type.GROUP, group), key, value);
+            case Task.SetOfBrokers(String key, String value) -> set(task, ConfigResource.brokerDefault(), key, value);
             case Task.KeepDeleted() -> set(task, ConfigResource.brokerDefault(), TrashPolicy.KEY, "86400000");
             case Task.Reassign reassign ->
                 forward((short) 1, reassignRequest(reassign)).whenComplete((response, failure) -> {

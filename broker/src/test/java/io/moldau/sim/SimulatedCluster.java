@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedCluster {
 
     /// How long after the end of the trouble everything must work.
-    private static final long RECOVERY_SECONDS = 40;
+    static final long RECOVERY_SECONDS = 40;
 
     private static final long MAX_STEPS = 3_000_000;
 
@@ -331,7 +331,8 @@ final class SimulatedCluster {
             transactors.get(i).calmDown(i % 2 > 0);
         }
         if (!advance(RECOVERY_SECONDS, () -> isWell() || (undeletes != null && undeletes.hasReclaimed()))
-                && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))) {
+                && !(Rebalancing.isIn(seed) && advance(Rebalancing.secondsLeftToCopy(this), this::isWell))
+                && !(tiering != null && awaitUploads(tiering))) {
             Complaint complaint = Objects.requireNonNullElse(
                     complaint(), new Complaint(SimulatedCluster.class, "the clients make no progress"));
             throw failed(new SimulationFailure(
@@ -343,6 +344,26 @@ final class SimulatedCluster {
             checks.finalLook(checks.metadata().image());
         }
         check();
+    }
+
+    /// Producers can fill segments faster than leaders upload them, and each upload makes the previous manifest
+    /// garbage. Only unreferenced objects get more time, each once. This ends because the producers have stopped.
+    ///
+    /// @return whether all is well
+    private boolean awaitUploads(Tiering tiers) {
+        while (tiers.hasJustUploaded()) {
+            Complaint complaint = complaint();
+            if (complaint != null && complaint.checker() != Tiering.class) {
+                return false;
+            }
+            List<String> due = tiers.unreferenced();
+            if (advance(Tiering.CLEANUP_SECONDS, this::isWell)) {
+                return true;
+            }
+            tiers.expectCleanedUp(due);
+            check();
+        }
+        return false;
     }
 
     /// After an operator's faults the cluster may refuse to serve, but not without naming the cause.
@@ -618,14 +639,16 @@ final class SimulatedCluster {
             return new Complaint(checks.queue() == null ? ShareChecker.class : QueueChecker.class, text);
         }
         text = Rebalancing.isIn(seed) ? Rebalancing.complaint(checks.metadata().image()) : null;
-        return text == null ? null : new Complaint(Rebalancing.class, text);
+        if (text != null) {
+            return new Complaint(Rebalancing.class, text);
+        }
+        // Last, so that it tells awaitUploads that nothing else is wrong.
+        text = tiering == null ? null : tiering.orphan();
+        return text == null ? null : new Complaint(Tiering.class, text);
     }
 
     private @Nullable String clusterComplaint() {
         MetadataImage image = checks.metadata().image();
-        if (tiering != null && tiering.orphan() != null) {
-            return tiering.orphan();
-        }
         if (undeletes != null && undeletes.complaint(image) != null) {
             return undeletes.complaint(image);
         }

@@ -12,10 +12,12 @@ import io.moldau.metadata.image.TierPointer;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Seeds whose topics are tiered to a store that fails, and what must hold for them: only the leader commits, a replica
@@ -24,11 +26,15 @@ final class Tiering {
     static final long FIRST_SEED = 450_000;
     static final String URL = "file:/tier";
 
+    /// How long garbage may stay once the trouble is over: the delete delay, and many rounds of the leader.
+    static final long CLEANUP_SECONDS = 5;
+
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final SimulatedStore store;
     private final Map<String, Set<String>> referenced = new TreeMap<>();
     private boolean calm;
+    private long lastUploadNanos;
 
     Tiering(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -91,12 +97,12 @@ final class Tiering {
         now.tiers()
                 .topics()
                 .forEach((id, pointers) -> pointers.forEach((number, tier) -> {
-                    if (tier.generation()
-                            == before.tiers()
-                                    .pointers(id)
-                                    .getOrDefault(number, TierPointer.NONE)
-                                    .generation()) {
+                    TierPointer previous = before.tiers().pointers(id).getOrDefault(number, TierPointer.NONE);
+                    if (tier.generation() == previous.generation()) {
                         return;
+                    }
+                    if (tier.endOffset() > previous.endOffset()) {
+                        lastUploadNanos = cluster.scheduler().now();
                     }
                     int epoch = Integer.parseInt(tier.manifest().split("-", -1)[1]);
                     PartitionRegistration registration = before.topics().partition(id, number);
@@ -162,13 +168,36 @@ final class Tiering {
         }
     }
 
+    /// Whether the garbage of the latest upload may still be in the store.
+    boolean hasJustUploaded() {
+        return cluster.scheduler().now() - lastUploadNanos < TimeUnit.SECONDS.toNanos(CLEANUP_SECONDS);
+    }
+
+    /// @param due what was [#unreferenced] [#CLEANUP_SECONDS] ago
+    void expectCleanedUp(List<String> due) {
+        unreferenced().stream()
+                .filter(due::contains)
+                .findFirst()
+                .ifPresent(key -> cluster.fail(keeps(key) + " for " + CLEANUP_SECONDS + " s", null));
+    }
+
     /// Null if the store holds only markers and what the pointers lead to.
     @Nullable
     String orphan() {
+        List<String> left = unreferenced();
+        return left.isEmpty() ? null : keeps(left.getFirst());
+    }
+
+    private static String keeps(String key) {
+        return "the store keeps the orphan " + key;
+    }
+
+    /// The objects and unfinished uploads that are neither markers nor in a committed tier.
+    List<String> unreferenced() {
         var left = new ArrayList<>(store.keys());
         left.addAll(store.unfinishedUploads());
         left.removeIf(
                 key -> key.endsWith("/marker") || referenced.values().stream().anyMatch(keys -> keys.contains(key)));
-        return left.isEmpty() ? null : "the store keeps the orphan " + left.getFirst();
+        return left;
     }
 }
