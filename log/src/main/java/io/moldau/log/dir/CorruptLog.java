@@ -27,10 +27,14 @@ public record CorruptLog(
     /// Whether the new log has every record that was committed in this one, or has deleted it by retention. Records of
     /// another epoch at these offsets are other records.
     public boolean isContainedIn(PartitionLog log) {
-        return log.view().localLogStartOffset() >= highWatermark
-                || (log.logEndOffset() >= highWatermark
-                        && leaderEpoch >= 0
-                        && log.epochForOffset(highWatermark - 1) == leaderEpoch);
+        return log.view().localLogStartOffset() >= highWatermark || hasCopied(log, highWatermark - 1, leaderEpoch);
+    }
+
+    /// Whether a follower that ended with this record would have nothing to truncate for that log, which therefore has
+    /// it and all before it, or has compacted them.
+    static boolean hasCopied(PartitionLog log, long offset, int epoch) {
+        var end = log.leaderEpochs().endOffsetFor(epoch, log.logEndOffset());
+        return end.leaderEpoch() == epoch && end.offset() > offset;
     }
 
     static String name(TopicPartition partition, long nowMs, int leaderEpoch, long highWatermark) {

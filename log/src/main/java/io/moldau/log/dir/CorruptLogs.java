@@ -99,6 +99,20 @@ public final class CorruptLogs {
         return directory == null ? SpaceLevel.AMPLE : directory.space().level();
     }
 
+    /// The size of the segments in the folder of a log, which need not be readable. 0 if it is unknown.
+    public long segmentBytes(Path folder) {
+        try {
+            long bytes = 0;
+            for (String name : storage.list(folder)) {
+                bytes += name.endsWith(SegmentFiles.LOG) ? storage.size(folder.resolve(name)) : 0;
+            }
+            return bytes;
+        } catch (IOException e) {
+            LOG.debug("The size of a log is unknown path={}", folder, e);
+            return 0;
+        }
+    }
+
     /// Its records exist elsewhere: it is deleted a week after it was set aside, or when space is short.
     public void release(CorruptLog log) {
         rename(log, LogDirectory.damagedName(log.partition(), log.setAsideMs()), deleteLater);
@@ -130,7 +144,7 @@ public final class CorruptLogs {
         }
     }
 
-    /// Logs that have a batch of the same offset and leader epoch have the same records before it.
+    /// By its header, as the folder's leader epoch checkpoint may be stale or corrupt.
     private boolean hasFirstBatch(PartitionLog copy, CorruptLog log, long segment) throws IOException {
         var header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
         try (LogFile file = storage.open(SegmentFiles.path(log.path(), segment, SegmentFiles.LOG), Access.READ)) {
@@ -140,7 +154,7 @@ public final class CorruptLogs {
         }
         long offset = header.getLong(RecordBatch.BASE_OFFSET_OFFSET);
         int epoch = header.getInt(RecordBatch.PARTITION_LEADER_EPOCH_OFFSET);
-        return offset >= segment && offset < copy.logEndOffset() && epoch >= 0 && copy.epochForOffset(offset) == epoch;
+        return offset >= segment && CorruptLog.hasCopied(copy, offset, epoch);
     }
 
     /// It becomes a stray log, which only an operator deletes.

@@ -7,7 +7,9 @@ import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.testing.MockTime;
+import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -106,6 +108,20 @@ class CorruptLogsTest {
         fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
 
         assertThat(segments()).containsExactly(2L, 4L);
+    }
+
+    @Test
+    void aNewLogWhoseSourceHasCompactedAllItsRecordsContainsIt() throws IOException {
+        ByteBuffer batch = fixture.batch(1);
+        RecordBatch.at(batch).setBaseOffset(20);
+        RecordBatch.at(batch).setPartitionLeaderEpoch(LogFixture.EPOCH);
+        fixture.log().appendAsFollower(batch, LogFixture.EPOCH);
+        assertThat(fixture.log().view().localLogStartOffset()).isZero();
+
+        fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
+
+        assertThat(segments()).containsExactly(4L);
+        assertThat(corrupt.isContainedIn(fixture.log())).isTrue();
     }
 
     private List<Long> segments() throws IOException {
