@@ -10,6 +10,8 @@ import io.moldau.log.dir.LogDirs;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +44,7 @@ public final class LogRenewal {
 
         /// @param active whether a broker may lead
         static Step of(PartitionRegistration partition, int localId, IntPredicate active) {
-            if (!othersHaveAll(partition, localId, active)) {
+            if (completeOthers(partition, localId, active) == 0) {
                 return KEEP;
             }
             if (!partition.directory(localId).equals(PartitionRegistration.LOST)
@@ -63,8 +65,11 @@ public final class LogRenewal {
                 && partition.replicas().stream().anyMatch(id -> id != localId && active.test(id));
     }
 
-    private static boolean othersHaveAll(PartitionRegistration partition, int localId, IntPredicate active) {
-        return partition.isr().stream().anyMatch(id -> id != localId && active.test(id));
+    /// The number of other replicas that are in sync and running.
+    static long completeOthers(PartitionRegistration partition, int localId, IntPredicate active) {
+        return partition.isr().stream()
+                .filter(id -> id != localId && active.test(id))
+                .count();
     }
 
     private final LogDirs logs;
@@ -93,6 +98,7 @@ public final class LogRenewal {
 
     /// Goes one step on with each such replica.
     public void look() {
+        var budgets = new HashMap<Path, CopyBudget>();
         for (PartitionLog log : logs.watchedLogs()) {
             if (log.isOutdated() && step(log.topicPartition()) == Step.KEEP) {
                 // It is better than no log. The next fetch finds it outdated again.
@@ -100,7 +106,7 @@ public final class LogRenewal {
                 givenUp.remove(log.topicPartition());
                 assignments.found(log.topicPartition());
             } else if (log.isOutdated() || log.refusal() != null) {
-                renew(log);
+                renew(log, budgets);
             }
         }
         givenUp.forEach((partition, topicId) -> {
@@ -145,7 +151,7 @@ public final class LogRenewal {
         assignments.lostLog(log.topicPartition());
     }
 
-    private void renew(PartitionLog log) {
+    private void renew(PartitionLog log, Map<Path, CopyBudget> budgets) {
         TopicPartition partition = log.topicPartition();
         switch (step(partition)) {
             case KEEP -> {
@@ -167,8 +173,25 @@ public final class LogRenewal {
                 giveUp(log);
             }
             case WAIT -> {}
-            case BEGIN_AGAIN -> gate.again(partition, () -> beginAgain(log));
+            case BEGIN_AGAIN -> {
+                if (hasSpaceForCopy(log, budgets)) {
+                    gate.again(partition, () -> beginAgain(log));
+                }
+            }
         }
+    }
+
+    /// With more sources the old folder is deleted when space is short, see [SetAsideLogs.Fate].
+    private boolean hasSpaceForCopy(PartitionLog log, Map<Path, CopyBudget> budgets) {
+        PartitionRegistration registration = partitions.registration(log.topicPartition());
+        return registration == null
+                || completeOthers(
+                                registration,
+                                partitions.localId(),
+                                partitions.image().cluster()::isActive)
+                        > 1
+                || budgets.computeIfAbsent(log.logDir(), _ -> setAside.budget(log))
+                        .admit(logs.corruptLogs().segmentBytes(log.directory()));
     }
 
     private Step step(TopicPartition partition) {

@@ -49,9 +49,7 @@ final class SetAsideLogs {
         /// space then gets back only what has been copied.
         static Fate of(
                 PartitionRegistration partition, int localId, IntPredicate active, SpaceLevel space, boolean stalled) {
-            long others = partition.isr().stream()
-                    .filter(id -> id != localId && active.test(id))
-                    .count();
+            long others = LogRenewal.completeOthers(partition, localId, active);
             if (others == 0) {
                 return WAIT;
             }
@@ -97,6 +95,21 @@ final class SetAsideLogs {
             }
         }
         pending.forEach(this::report);
+    }
+
+    /// For more copies in the directory of this log. A stalled copy takes no more space, and must not block the others.
+    CopyBudget budget(PartitionLog log) {
+        var budget = new CopyBudget(log.space().state().usableBytes());
+        for (CorruptLog corrupt : folders.pending()) {
+            if (log.logDir().equals(corrupt.path().getParent()) && isCopying(corrupt)) {
+                budget.add(folders.segmentBytes(corrupt.path()));
+            }
+        }
+        return budget;
+    }
+
+    private boolean isCopying(CorruptLog corrupt) {
+        return !isStalled(corrupt) && topicOf(corrupt, partitions.image()) != null;
     }
 
     /// A source that is only restarting decides nothing. That it has lost records shows when this replica is in sync.

@@ -185,6 +185,17 @@ class SetAsideLogsTest {
     }
 
     @Test
+    void aCopyInProgressCountsAgainstFurtherOnesUntilItStalls() {
+        copyOneRecordFromBroker2();
+        PartitionLog log = Objects.requireNonNull(logs.get(PARTITION));
+        assertThat(setAside.budget(log).admit(Long.MAX_VALUE)).isFalse();
+
+        lookAfterMinutes(5);
+
+        assertThat(setAside.budget(log).admit(Long.MAX_VALUE)).isTrue();
+    }
+
+    @Test
     void theFolderOfAStalledCopyBecomesAStrayLogWhenItsReplicaIsRemoved() {
         copyOneRecordFromBroker2();
         lookAfterMinutes(5);
