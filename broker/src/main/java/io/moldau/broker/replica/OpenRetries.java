@@ -2,9 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.common.TopicPartition;
 import io.moldau.common.time.Time;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -14,34 +12,38 @@ final class OpenRetries {
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Time time;
-    private final Map<TopicPartition, Long> lastAttemptNanos = new ConcurrentHashMap<>();
+    private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
+    private volatile long lastAttemptNanos;
 
     OpenRetries(Time time) {
         this.time = time;
+        this.lastAttemptNanos = time.nanoseconds();
     }
 
     /// @return whether it is the first failure
     boolean failed(TopicPartition partition) {
-        return lastAttemptNanos.put(partition, time.nanoseconds()) == null;
+        return partitions.add(partition);
     }
 
     boolean contains(TopicPartition partition) {
-        return lastAttemptNanos.containsKey(partition);
+        return partitions.contains(partition);
     }
 
     void remove(TopicPartition partition) {
-        lastAttemptNanos.remove(partition);
+        partitions.remove(partition);
     }
 
-    /// Those to try now. Their next backoff begins.
-    List<TopicPartition> takeDue() {
+    Set<TopicPartition> partitions() {
+        return Set.copyOf(partitions);
+    }
+
+    /// Whether it is time to try them all. The next backoff begins then.
+    boolean takeTurn() {
         long now = time.nanoseconds();
-        var due = new ArrayList<TopicPartition>();
-        lastAttemptNanos.forEach((partition, last) -> {
-            if (now - last >= BACKOFF_NANOS && lastAttemptNanos.replace(partition, last, now)) {
-                due.add(partition);
-            }
-        });
-        return due;
+        if (partitions.isEmpty() || now - lastAttemptNanos < BACKOFF_NANOS) {
+            return false;
+        }
+        lastAttemptNanos = now;
+        return true;
     }
 }

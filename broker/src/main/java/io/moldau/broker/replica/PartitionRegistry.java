@@ -343,10 +343,19 @@ public final class PartitionRegistry implements AutoCloseable {
 
     /// Opens offline replicas again whose cause may have passed. Called periodically.
     void retryOffline(RecoveryGate gate) {
-        for (TopicPartition partition : openRetries.takeDue()) {
-            // Once it is forgotten here, the metadata adds it like a new replica.
-            gate.again(partition, () -> openRetries.contains(partition) && hosted.remove(partition) != null);
+        if (openRetries.takeTurn()) {
+            gate.again(() -> {
+                // Once they are forgotten here, the metadata adds them like new replicas.
+                Set<TopicPartition> partitions = openRetries.partitions();
+                partitions.forEach(hosted::remove);
+                return partitions;
+            });
         }
+    }
+
+    /// Whether the replica is offline, and [#retryOffline] will try to open it.
+    boolean isRetried(TopicPartition partition) {
+        return openRetries.contains(partition);
     }
 
     /// Where a directory could not be opened, what it holds is not known here; an empty log elsewhere

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a node serve what is sound while it still checks the logs that a crash left in doubt.
@@ -62,11 +63,17 @@ public final class RecoveryGate implements MetadataPublisher {
     ///
     /// @param first done before, on the metadata loader's thread; nothing happens if it returns false
     void again(TopicPartition partition, BooleanSupplier first) {
+        again(() -> first.getAsBoolean() ? Set.of(partition) : Set.of());
+    }
+
+    /// The same for the partitions that `first` returns, with one delta: each costs time for all topics.
+    void again(Supplier<Set<TopicPartition>> first) {
         try {
             loader.execute(() -> {
-                if (first.getAsBoolean()) {
+                Set<TopicPartition> partitions = first.get();
+                if (!partitions.isEmpty()) {
                     var known = shown == null ? latest : shown;
-                    var without = known.withoutPartitions(Set.of(partition));
+                    var without = known.withoutPartitions(partitions);
                     var manifest = new LoaderManifest.Snapshot(latest.provenance(), 0L);
                     forward(MetadataDelta.between(without, known), latest, manifest);
                 }

@@ -83,8 +83,8 @@ class ReplicaRecordsTest {
 
     private @Nullable ByteBuffer fetch(Errors error, long point) {
         var client = new PartitionClient(
-                (_, _, request, _) -> CompletableFuture.completedFuture(
-                        new PeerResponse(request instanceof FetchRequestData ? batches() : listed(error, point), 0, () -> {})),
+                (_, _, request, _) -> CompletableFuture.completedFuture(new PeerResponse(
+                        request instanceof FetchRequestData ? batches() : listed(error, point), 0, () -> {})),
                 metadata.cache()::image,
                 1_000);
         return new ReplicaRecords(1, client, metadata.cache()::image, 1_000).fetch(log, 0, 5);
@@ -93,11 +93,13 @@ class ReplicaRecordsTest {
     private Message batches() {
         var partition = new FetchResponseData.PartitionData().setRecords(HeapRecords.of(LogFixture.bytes(log, 0, 5)));
         return new FetchResponseData()
-                .setResponses(List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
+                .setResponses(
+                        List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
     }
 
     private static Message listed(Errors error, long point) {
-        var partition = new ListOffsetsPartitionResponse().setErrorCode(error.code()).setOffset(point);
+        var partition =
+                new ListOffsetsPartitionResponse().setErrorCode(error.code()).setOffset(point);
         return new ListOffsetsResponseData()
                 .setTopics(List.of(new ListOffsetsTopicResponse().setName("t").setPartitions(List.of(partition))));
     }
