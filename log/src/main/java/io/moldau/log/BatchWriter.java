@@ -86,6 +86,7 @@ final class BatchWriter {
             LogSegment active, RecordBatch batch, int position, int leaderEpoch, @Nullable EndTransactionMarker marker)
             throws IOException {
         active.index(batch, position, settings.config().indexIntervalBytes());
+        epochs.recordsChanged();
         if (leaderEpoch > epochs.history().latestEpoch()) {
             epochs.assign(leaderEpoch, batch.baseOffset());
         }

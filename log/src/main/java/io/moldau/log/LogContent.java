@@ -6,6 +6,8 @@ import io.moldau.log.recovery.LogLoader;
 import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.storage.CorruptLogException;
+import io.moldau.log.storage.DiskException;
+import io.moldau.log.storage.OutOfDescriptorsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -160,7 +162,7 @@ final class LogContent {
         if (loaded.bytesScanned() > 0 || loaded.bytesCut() > 0) {
             environment.metrics().recovered(partition(), loaded.bytesScanned(), loaded.bytesCut());
         }
-        epochs.loaded(loaded.epochs(), loaded.epochsChanged(), loaded.logEndOffset());
+        epochs.loaded(loaded.epochs(), loaded.ledEpoch(), loaded.epochsChanged(), loaded.logEndOffset());
         highWatermark = Math.clamp(highWatermark, loaded.logStartOffset(), loaded.logEndOffset());
         producers.loaded(loaded.producers(), loaded.newestSnapshotOffset());
         producers.states().onHighWatermark(highWatermark);
@@ -312,6 +314,34 @@ final class LogContent {
             publishSame();
         } catch (IOException e) {
             throw home.unlessOutOfDescriptors(e);
+        } finally {
+            unlock();
+        }
+    }
+
+    /// See [PartitionLog#saveLedEpoch].
+    void saveLedEpoch() {
+        lock();
+        try {
+            if (home.isRetired()) {
+                return;
+            }
+            ensureOpen();
+            long end = state.view().logEndOffset();
+            if (epochs.history().endsWithEmptyEpochAfterGap(end)) {
+                epochs.keepLatest(end);
+                home.noteUnsaved();
+                epochs.save();
+                flush.awaitEpochs();
+            }
+        } catch (IOException e) {
+            if (!(DiskException.isFull(e)
+                    || e instanceof OutOfDescriptorsException
+                    || e instanceof CorruptLogException)) {
+                throw home.failed(e);
+            }
+            // The partition would be left without a leader. If the log is open, the next checkpoint writes the file.
+            LOG.warn("Leading without a stored leader epoch partition={} reason={}", partition(), e.getMessage());
         } finally {
             unlock();
         }

@@ -3,6 +3,7 @@ package io.moldau.log;
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The leader epochs of a log, and the file beside its segments that remembers them.
 ///
@@ -11,6 +12,9 @@ final class LogEpochs {
 
     private final LogHome home;
     private volatile LeaderEpochHistory history = LeaderEpochHistory.EMPTY;
+    /// An epoch without records in which this replica led with the records that it has now. It stays in the file
+    /// until they change, also when the history drops it at a start or for another leader.
+    private volatile LeaderEpochHistory.@Nullable Entry led;
     // What the file does not say yet.
     private boolean changed;
     private int pending = -1;
@@ -23,6 +27,34 @@ final class LogEpochs {
         return history;
     }
 
+    /// The history as the file is to have it.
+    LeaderEpochHistory stored() {
+        var entry = led;
+        return entry == null || entry.epoch() <= history.latestEpoch()
+                ? history
+                : history.assign(entry.epoch(), entry.startOffset());
+    }
+
+    /// -1 if none is kept.
+    int ledEpoch() {
+        var entry = led;
+        return entry == null ? -1 : entry.epoch();
+    }
+
+    /// Keeps the latest epoch, which begins at the log's end, until the records change.
+    void keepLatest(long logEndOffset) {
+        led = new LeaderEpochHistory.Entry(history.latestEpoch(), logEndOffset);
+    }
+
+    /// The log has other records than those with which this replica led.
+    void recordsChanged() {
+        var entry = led;
+        if (entry != null) {
+            changed |= entry.epoch() > history.latestEpoch();
+            led = null;
+        }
+    }
+
     /// Remembers an epoch that begins at the log's end for when the files are opened.
     void beginOnceOpen(int epoch) {
         pending = epoch;
@@ -30,9 +62,11 @@ final class LogEpochs {
 
     /// The files were opened.
     ///
+    /// @param ledEpoch -1 if there is none
     /// @param differs whether the file says something else
-    void loaded(LeaderEpochHistory loaded, boolean differs, long logEndOffset) {
+    void loaded(LeaderEpochHistory loaded, int ledEpoch, boolean differs, long logEndOffset) {
         history = loaded;
+        led = ledEpoch < 0 ? null : new LeaderEpochHistory.Entry(ledEpoch, logEndOffset);
         changed = differs;
         if (pending >= 0) {
             assign(pending, logEndOffset);
@@ -49,7 +83,16 @@ final class LogEpochs {
     ///
     /// @return whether there were any
     boolean cut(long endOffset) {
-        return change(history.truncateFromEnd(endOffset));
+        var entry = led;
+        if (entry != null && endOffset < entry.startOffset()) {
+            recordsChanged();
+        }
+        var before = stored();
+        boolean wasChanged = changed;
+        boolean dropped = change(history.truncateFromEnd(endOffset));
+        // Writing the led epoch again would put it at the risk of a power cut.
+        changed = wasChanged || !stored().equals(before);
+        return dropped;
     }
 
     /// The log begins there.
@@ -63,6 +106,7 @@ final class LogEpochs {
     }
 
     void clear() {
+        recordsChanged();
         change(LeaderEpochHistory.EMPTY);
     }
 
@@ -78,8 +122,8 @@ final class LogEpochs {
     /// Writes the file if it says something else. It is forced with the next flush.
     void save() throws IOException {
         if (changed && home.hasDirectory()) {
-            home.write(
-                    home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME), LeaderEpochCheckpoint.format(history));
+            var file = home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME);
+            home.write(file, LeaderEpochCheckpoint.format(stored()));
             changed = false;
         }
     }

@@ -91,6 +91,8 @@ final class LogFlush {
     private int namesSynced;
     private final Map<Path, Integer> unsyncedFiles = new LinkedHashMap<>();
     private int versions;
+    // The change of names that gave the epoch file a leader's epoch, -1 once it is durable.
+    private volatile int awaitedNames = -1;
 
     /// @param flushedUpTo what the process before this one is known to have forced
     LogFlush(LogEnvironment environment, long flushedUpTo) {
@@ -102,6 +104,11 @@ final class LogFlush {
     /// Records below this offset survive a power cut. Any thread.
     long flushedUpTo() {
         return flushedUpTo;
+    }
+
+    /// Whether no flush has covered the last [#awaitEpochs] yet. Any thread.
+    boolean awaitsEpochs() {
+        return awaitedNames >= 0;
     }
 
     /// When a flush ended last. Any thread.
@@ -125,6 +132,11 @@ final class LogFlush {
     void written(Path path) {
         unsyncedFiles.put(path, ++versions);
         namesChanged++;
+    }
+
+    /// The epoch file was written, and a leader may wait until it is durable.
+    void awaitEpochs() {
+        awaitedNames = ++namesChanged;
     }
 
     void gone(Path path) {
@@ -241,6 +253,9 @@ final class LogFlush {
         forcedUpToMs = environment.time().milliseconds();
         plan.files().forEach(unsyncedFiles::remove);
         namesSynced = Math.max(namesSynced, plan.names());
+        if (namesSynced >= awaitedNames) {
+            awaitedNames = -1;
+        }
         if (plan.cuts() != cuts) {
             return false;
         }

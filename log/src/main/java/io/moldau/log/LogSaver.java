@@ -218,9 +218,11 @@ final class LogSaver {
         var current = content.state();
         var view = current.view();
         boolean known = content.isKnown();
+        // The next process reports the led epoch without opening the files.
+        var remembered = view.withLatestEpoch(Math.max(view.latestEpoch(), epochs.ledEpoch()));
         return new LogSummary(
                 home.topicId(),
-                known ? view : null,
+                known ? remembered : null,
                 view.recoveryPoint(),
                 content.highWatermark(),
                 current.activeSize(),

@@ -404,6 +404,24 @@ public final class PartitionLog implements ScrubbedLog {
         content.beginEpoch(leaderEpoch);
     }
 
+    /// Writes the epoch that has just begun to the epoch file, for a leader that is about to commit records of
+    /// earlier epochs. Until it appends, nothing else shows that this log replaced those of the leaders in
+    /// between. Does nothing if there can have been none, and does not wait for an fsync.
+    public void saveLedEpoch() {
+        content.saveLedEpoch();
+    }
+
+    /// Whether a power cut can still undo [#saveLedEpoch]. Any flush ends that.
+    public boolean isLedEpochUnflushed() {
+        return flush.awaitsEpochs();
+    }
+
+    /// The epoch by which an election ranks this log: the latest in it, or a later one in which this replica led
+    /// with the same records. -1 if there is none.
+    public int electionEpoch() {
+        return Math.max(view().latestEpoch(), epochs.ledEpoch());
+    }
+
     /// Where an epoch ends, as OffsetForLeaderEpoch asks; [LeaderEpochHistory#UNDEFINED] if the log cannot know.
     public OffsetAndEpoch endOffsetForEpoch(int epoch) {
         var current = content.opened();

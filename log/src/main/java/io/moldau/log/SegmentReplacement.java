@@ -237,7 +237,7 @@ final class SegmentReplacement {
             var arrived = copy.complete(
                     old,
                     saver.summary(),
-                    epochs.history(),
+                    epochs.stored(),
                     new FutureLog.Demands(flush.flushedUpTo(), producers.newestSnapshot(), content.truncations()));
             if (arrived == null) {
                 return null;

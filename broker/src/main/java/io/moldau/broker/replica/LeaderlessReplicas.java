@@ -114,7 +114,7 @@ public final class LeaderlessReplicas implements MetadataPublisher {
         }
         long highWatermark = it.highWatermark();
         LogView view = it.log().view();
-        return position.setLastEpoch(view.latestEpoch())
+        return position.setLastEpoch(it.log().electionEpoch())
                 .setEndOffset(view.logEndOffset())
                 .setHighWatermark(highWatermark)
                 .build();

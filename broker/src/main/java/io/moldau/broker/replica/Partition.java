@@ -271,6 +271,10 @@ public final class Partition {
             deferredElection = null;
             followerAppends.beginLeading();
             log.beginEpoch(registration.leaderEpoch());
+            if (registration.replicas().size() > 1 && !prepareToCommitInherited()) {
+                follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
+                return;
+            }
             var state = new LeaderState(
                     services.localId(),
                     registration.leaderEpoch(),
@@ -292,6 +296,22 @@ public final class Partition {
         changed(0);
         completeWaits();
         completeLowWaits();
+    }
+
+    /// A replica outside the ISR may have other records of a later epoch at the offsets that this leader inherits.
+    /// An election by reported logs prefers those unless this log shows the epoch that committed its own.
+    ///
+    /// @return false if the disk has failed
+    private boolean prepareToCommitInherited() {
+        try {
+            if (highWatermark < log.view().logEndOffset()) {
+                log.saveLedEpoch();
+            }
+            return true;
+        } catch (StorageException e) {
+            services.onStorageFailure().accept(e);
+            return false;
+        }
     }
 
     private int minInsyncReplicas() {

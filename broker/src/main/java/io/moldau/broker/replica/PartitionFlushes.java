@@ -36,7 +36,15 @@ final class PartitionFlushes {
 
     /// Up to where this replica counts.
     long durableEnd() {
+        if (awaitsLedEpoch()) {
+            return partition.highWatermark();
+        }
         return mustForce() || awaitsFlush(Long.MAX_VALUE) ? log.flushedUpTo() : LeaderState.NEED_NOT_BE_FORCED;
+    }
+
+    /// Records of earlier epochs survive a power loss only together with the epoch that commits them.
+    private boolean awaitsLedEpoch() {
+        return mustForce() && log.isLedEpochUnflushed();
     }
 
     /// Inside the mailbox: requests an fsync if `flush.messages` records have been appended since the last one.
@@ -62,7 +70,9 @@ final class PartitionFlushes {
     }
 
     void forceIfWanted() {
-        if (flushRefused || (mustForce() && log.flushedUpTo() < log.view().logEndOffset())) {
+        if (flushRefused
+                || awaitsLedEpoch()
+                || (mustForce() && log.flushedUpTo() < log.view().logEndOffset())) {
             commits.request();
         }
     }
@@ -121,7 +131,8 @@ final class PartitionFlushes {
             partition.raise(state.onDurable(durableEnd()), true);
             partition.completeFlushWaits(partition.leadership());
         }
-        if (done && (awaitsFlush(Long.MAX_VALUE) || log.flushedUpTo() < flushedAtLeast)) {
+        boolean leaderWaits = partition.role() instanceof Role.Leader && awaitsLedEpoch();
+        if (done && (leaderWaits || awaitsFlush(Long.MAX_VALUE) || log.flushedUpTo() < flushedAtLeast)) {
             // A move to another directory voids the fsync that was under way.
             commits.request();
         }

@@ -53,6 +53,13 @@ public final class LeaderEpochHistory {
         return epochs.length == 0 ? -1 : epochs[epochs.length - 1];
     }
 
+    /// Whether the latest epoch has no records in a log that ends at `logEndOffset`, and other leaders may have
+    /// come between it and the epoch of the last record.
+    public boolean endsWithEmptyEpochAfterGap(long logEndOffset) {
+        int last = epochs.length - 1;
+        return last > 0 && startOffsets[last] == logEndOffset && epochs[last] - 1 > epochs[last - 1];
+    }
+
     /// Says that `epoch` begins at `startOffset`. What contradicts it (an entry of this or a later epoch, or one
     /// that begins at or behind the offset) goes; the same epoch further on changes nothing.
     public LeaderEpochHistory assign(int epoch, long startOffset) {

@@ -9,7 +9,9 @@ import java.util.List;
 ///
 /// @param segments in order; the last one is the one to append to; none if nothing was ever written
 /// @param logStartOffset the local one
-/// @param epochsChanged whether the epoch file no longer says what `epochs` does
+/// @param ledEpoch an epoch without records that the epoch file has at the end of this very log, -1 if there is
+///     none
+/// @param epochsChanged whether the epoch file no longer says what `epochs` and `ledEpoch` do
 /// @param newestSnapshotOffset of the producer snapshot nearest to the end, -1 if there is none
 /// @param bytesScanned how much was read to check it
 /// @param bytesCut how much was torn or damaged
@@ -18,6 +20,7 @@ public record LoadedLog(
         long logStartOffset,
         long logEndOffset,
         LeaderEpochHistory epochs,
+        int ledEpoch,
         boolean epochsChanged,
         ProducerStates producers,
         long newestSnapshotOffset,

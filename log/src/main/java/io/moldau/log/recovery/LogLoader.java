@@ -135,6 +135,7 @@ public final class LogLoader {
                     known.logStartOffset(),
                     known.logStartOffset(),
                     LeaderEpochHistory.EMPTY,
+                    -1,
                     false,
                     new ProducerStates(),
                     -1,
@@ -167,6 +168,7 @@ public final class LogLoader {
             gaps.rememberAdopted();
         }
         var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
+        int ledEpoch = ledEpoch(epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
         var producers = walk.producers.finish(endOffset);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
@@ -174,7 +176,8 @@ public final class LogLoader {
                 logStartOffset,
                 endOffset,
                 epochs,
-                epochsInFile.isEmpty() || !epochs.equals(epochsInFile.get()),
+                ledEpoch,
+                ledEpoch < 0 && (epochsInFile.isEmpty() || !epochs.equals(epochsInFile.get())),
                 producers,
                 newestSnapshot,
                 bytesScanned,
@@ -574,6 +577,14 @@ public final class LogLoader {
     }
 
     // ---- epochs and producers
+
+    /// The file may be older than a truncation. Only the same epochs up to the same end show that the log has the
+    /// records with which that leader began.
+    private static int ledEpoch(LeaderEpochHistory inFile, LeaderEpochHistory ofRecords, long start, long end) {
+        boolean holds = inFile.endsWithEmptyEpochAfterGap(end)
+                && inFile.truncateFromEnd(end).truncateFromStart(start).equals(ofRecords);
+        return holds ? inFile.latestEpoch() : -1;
+    }
 
     /// Whether the epoch file says of the part of the log that need not be checked what it said
     /// when it was written.

@@ -1,0 +1,219 @@
+package io.moldau.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.common.FaultHandler;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
+import io.moldau.common.hazard.Hazards;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogMetrics;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.dir.LogDirs;
+import io.moldau.log.dir.LogDirsConfig;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.SimulatedStorage.Unforced;
+import io.moldau.metadata.image.MetadataDelta;
+import io.moldau.metadata.image.MetadataImage;
+import io.moldau.metadata.image.MetadataProvenance;
+import io.moldau.metadata.image.loader.LoaderManifest;
+import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.partition.LeaderRecoveryState;
+import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.MetadataRecord;
+import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.TopicRecord;
+import io.moldau.testing.Await;
+import io.moldau.testing.MockTime;
+import io.moldau.wire.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Broker 1 has two uncommitted records of epoch 2, and commits them in epoch 4 without appending anything. Broker
+/// 2 may have other records of epoch 3 at those offsets, so broker 1 must report epoch 4 to be elected before it.
+class InheritedRecordsTest {
+
+    private static final Uuid TOPIC = new Uuid(4, 4);
+
+    private final MockTime time = new MockTime();
+    private final Random random = new Random(1);
+    private final SimulatedStorage storage = new SimulatedStorage(time, random);
+    private final FaultHandler.Recording faults = new FaultHandler.Recording();
+    private Durability durability = Durability.REPLICATED;
+    private MetadataImage image = MetadataImage.EMPTY;
+    private LogDirs logs;
+    private PartitionRegistry partitions;
+    private PartitionChangesPublisher changes;
+    private LeaderlessReplicas leaderless;
+
+    @BeforeEach
+    void inherit() throws IOException {
+        start();
+        change(2, 2, List.of(1, 2));
+        append(2);
+        append(2);
+        log().flush();
+    }
+
+    @AfterEach
+    void stop() {
+        partitions.close();
+        logs.close();
+        assertThat(faults.faults()).isEmpty();
+    }
+
+    private void start() throws IOException {
+        image = MetadataImage.EMPTY;
+        logs = LogDirs.open(List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
+        var tails = new TailCache(new HeapMemory(), 1 << 20, 1 << 16);
+        partitions = new PartitionRegistry(1, logs, () -> image, time, tails, faults, Replication.NONE);
+        changes = new PartitionChangesPublisher(
+                partitions, (of, topic) -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
+        leaderless = new LeaderlessReplicas(partitions, logs, new Hazards(), () -> {});
+        publish(MetadataRecords.of(TopicRecord.newBuilder()
+                .setName("t")
+                .setTopicId(MetadataRecords.id(TOPIC))
+                .build()));
+    }
+
+    private void restart(Runnable end) throws IOException {
+        partitions.close();
+        end.run();
+        start();
+        change(9, PartitionRegistration.NO_LEADER, List.of());
+    }
+
+    private PartitionLog log() {
+        return Objects.requireNonNull(logs.get(new TopicPartition("t", 0)));
+    }
+
+    private void append(int epoch) {
+        var batch = new BatchBuilder().append(1, null, new byte[10]).build();
+        log().appendAsLeader(batch, epoch, AppendOrigin.CLIENT, time.milliseconds());
+    }
+
+    private void commitInEpoch4() {
+        change(4, 1, List.of(1));
+        Await.until("the inherited records are committed", () -> log().highWatermark() == 2);
+    }
+
+    private void change(int epoch, int leader, List<Integer> isr) {
+        var partition = new PartitionRegistration(
+                List.of(1, 2),
+                List.of(Uuid.ZERO, Uuid.ZERO),
+                isr,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                leader,
+                LeaderRecoveryState.RECOVERED,
+                epoch,
+                epoch);
+        publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
+    }
+
+    private void publish(MetadataRecord record) {
+        var delta = new MetadataDelta(image);
+        delta.replay(record);
+        image = delta.apply(new MetadataProvenance(image.offset() + 1, 1, 0));
+        var manifest = new LoaderManifest.LogDelta(image.provenance(), 1, 0);
+        changes.onMetadataUpdate(delta, image, manifest);
+        leaderless.onMetadataUpdate(delta, image, manifest);
+    }
+
+    private void assertReports(int lastEpoch, long endOffset) {
+        var heartbeat = BrokerHeartbeatRequest.newBuilder();
+        leaderless.addTo(heartbeat);
+        assertThat(heartbeat.getPositionsList()).singleElement().satisfies(it -> {
+            assertThat(it.getLastEpoch()).isEqualTo(lastEpoch);
+            assertThat(it.getEndOffset()).isEqualTo(endOffset);
+        });
+    }
+
+    @Test
+    void theEpochIsReportedAfterAKill() throws IOException {
+        commitInEpoch4();
+        restart(storage::killProcess);
+        assertReports(4, 2);
+    }
+
+    @Test
+    void theEpochOfAFlushedTopicIsReportedAfterAPowerLoss() throws IOException {
+        durability = Durability.FLUSHED;
+        commitInEpoch4();
+        restart(() -> storage.cutPower(Unforced.LOST));
+        assertReports(4, 2);
+    }
+
+    @Test
+    void theEpochIsReportedAfterCleanStopsWhetherTheLogIsOpenOrNot() throws IOException {
+        commitInEpoch4();
+        for (int i = 0; i < 3; i++) {
+            restart(logs::close);
+            assertReports(4, 2);
+            log().open();
+            assertReports(4, 2);
+        }
+    }
+
+    /// The next leader knows that the records are committed, and so stores no epoch of its own.
+    @Test
+    void theEpochOutlastsFollowingALeaderWithTheSameRecords() throws IOException {
+        commitInEpoch4();
+        change(5, 2, List.of(1, 2));
+        log().truncateTo(2);
+        assertThat(log().view().latestEpoch()).isEqualTo(2);
+        log().flush();
+        restart(storage::killProcess);
+        assertReports(4, 2);
+    }
+
+    @Test
+    void theEpochEndsWithATruncation() throws IOException {
+        commitInEpoch4();
+        change(5, 2, List.of(2));
+        log().truncateTo(1);
+        change(6, PartitionRegistration.NO_LEADER, List.of());
+        assertReports(2, 1);
+
+        // The file is not rewritten yet, and the log ends at the same offset again.
+        append(3);
+        restart(storage::killProcess);
+        assertReports(3, 2);
+    }
+
+    @Test
+    void theEpochEndsWithAnAppend() throws IOException {
+        commitInEpoch4();
+        restart(storage::killProcess);
+        append(2);
+        assertReports(2, 3);
+        restart(logs::close);
+        assertThat(log().leaderEpochs().entries()).hasSize(1);
+        assertReports(2, 3);
+    }
+
+    @Test
+    void aFailingDiskGoesOfflineAndCommitsNothing() {
+        PartitionLog log = log();
+        storage.failWrites(1);
+        change(4, 1, List.of(1));
+        assertThat(log.highWatermark()).isZero();
+        assertThat(partitions.get(log.topicPartition())).isNotInstanceOf(HostedPartition.Online.class);
+    }
+
+    @Test
+    void aFullDiskDoesNotPreventTheElection() {
+        storage.quota(0);
+        commitInEpoch4();
+        storage.quota(Long.MAX_VALUE);
+    }
+}
