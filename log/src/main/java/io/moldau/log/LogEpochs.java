@@ -12,7 +12,7 @@ final class LogEpochs {
 
     private final LogHome home;
     private volatile LeaderEpochHistory history = LeaderEpochHistory.EMPTY;
-    /// An epoch without records in which this replica led with the records that it has now. It stays in the file
+    /// An epoch without records whose leader began with the records that this log has now. It stays in the file
     /// until they change, also when the history drops it at a start or for another leader.
     private volatile LeaderEpochHistory.@Nullable Entry led;
     // What the file does not say yet.
@@ -93,6 +93,17 @@ final class LogEpochs {
         // Writing the led epoch again would put it at the risk of a power cut.
         changed = wasChanged || !stored().equals(before);
         return dropped;
+    }
+
+    /// The records from there on were truncated. A log that is again the one with which a leader began keeps that
+    /// epoch: the truncated records may have been the only evidence that its earlier ones are committed.
+    void truncated(long endOffset) {
+        var untilEnd = history.truncateFromEnd(endOffset + 1);
+        cut(endOffset);
+        if (untilEnd.endsWithEmptyEpochAfterGap(endOffset)) {
+            led = new LeaderEpochHistory.Entry(untilEnd.latestEpoch(), endOffset);
+            changed = true;
+        }
     }
 
     /// The log begins there.

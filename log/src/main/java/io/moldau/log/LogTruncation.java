@@ -144,7 +144,7 @@ final class LogTruncation {
         if (!dropped.isEmpty()) {
             home.sync();
         }
-        epochs.cut(end);
+        epochs.truncated(end);
         content.resetHighWatermark(Math.min(content.highWatermark(), end));
         producers.reload(kept, view, end, content.highWatermark());
         guard.gone(dropped);

@@ -416,7 +416,7 @@ public final class PartitionLog implements ScrubbedLog {
         return flush.awaitsEpochs();
     }
 
-    /// The epoch by which an election ranks this log: the latest in it, or a later one in which this replica led
+    /// The epoch by which an election ranks this log: the latest in it, or a later one whose leader began
     /// with the same records. -1 if there is none.
     public int electionEpoch() {
         return Math.max(view().latestEpoch(), epochs.ledEpoch());

@@ -191,6 +191,17 @@ class InheritedRecordsTest {
     }
 
     @Test
+    void theEpochOutlastsTheTruncationOfItsOwnRecords() throws IOException {
+        commitInEpoch4();
+        append(4);
+        change(5, 2, List.of(1, 2));
+        log().truncateTo(2);
+        assertThat(log().electionEpoch()).isEqualTo(4);
+        restart(storage::killProcess);
+        assertReports(4, 2);
+    }
+
+    @Test
     void theEpochEndsWithAnAppend() throws IOException {
         commitInEpoch4();
         restart(storage::killProcess);

@@ -2,7 +2,7 @@ package io.moldau.metadata.partition;
 
 /// Where a replica's log ends, as its broker reported while the partition had no leader.
 ///
-/// @param lastEpoch the latest leader epoch in the log, or a later one in which the replica led with the same
+/// @param lastEpoch the latest leader epoch in the log, or a later one whose leader began with the same
 ///     records; -1 if it has none
 /// @param endOffset the next offset to be written
 /// @param highWatermark up to where the replica knows that records are committed; may be out of date
