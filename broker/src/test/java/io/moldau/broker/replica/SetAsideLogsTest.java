@@ -172,7 +172,7 @@ class SetAsideLogsTest {
         copyOneRecordFromBroker2();
         append();
         lookAfterMinutes(0);
-        assertThat(storage.list(folder)).filteredOn(it -> it.endsWith(".log")).hasSize(2);
+        assertThat(storage.list(folder)).filteredOn(it -> it.endsWith(".log")).hasSize(3);
 
         assertThat(Objects.requireNonNull(logs.get(PARTITION)).space().ranOut(new IOException("staged")))
                 .isNotNull();
@@ -180,7 +180,7 @@ class SetAsideLogsTest {
 
         assertThat(storage.list(folder))
                 .filteredOn(it -> it.endsWith(".log"))
-                .containsExactly("00000000000000000001.log");
+                .containsExactly("00000000000000000002.log");
         assertThat(hazards.count(Hazard.STRAY_LOGS)).isOne();
     }
 

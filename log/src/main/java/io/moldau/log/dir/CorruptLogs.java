@@ -49,6 +49,17 @@ public final class CorruptLogs {
         pending.put(log, directory);
     }
 
+    /// Rolls a log that can be opened. The name of its empty last segment shows when all its records have been copied.
+    static void markEnd(PartitionLog log) {
+        try {
+            if (log.refusal() == null && log.hasFiles()) {
+                log.roll();
+            }
+        } catch (ApiException e) {
+            LOG.info("A log is set aside without a roll partition={} reason={}", log.topicPartition(), e.getMessage());
+        }
+    }
+
     /// -1 if unknown, with which no new log is taken to contain that record.
     int epochAt(PartitionLog log, long offset) {
         try {
@@ -128,7 +139,11 @@ public final class CorruptLogs {
                     .toList();
             long start = copy.view().localLogStartOffset();
             int copied = offsets.size() - 1;
-            while (copied > 0 && offsets.get(copied) > start && !hasFirstBatch(copy, log, offsets.get(copied))) {
+            boolean contained = log.isContainedIn(copy);
+            while (!contained
+                    && copied > 0
+                    && offsets.get(copied) > start
+                    && !hasFirstBatch(copy, log, offsets.get(copied))) {
                 copied--;
             }
             for (int i = 0; i < copied; i++) {

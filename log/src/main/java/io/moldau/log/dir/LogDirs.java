@@ -627,6 +627,7 @@ public final class LogDirs implements AutoCloseable {
         }
         long highWatermark = log.lastKnownHighWatermark();
         int leaderEpoch = corruptLogs.epochAt(log, highWatermark - 1);
+        CorruptLogs.markEnd(log);
         Path kept;
         try {
             kept = log.renameForDeletion(CorruptLog.name(partition, nowMs, leaderEpoch, highWatermark));
@@ -639,6 +640,10 @@ public final class LogDirs implements AutoCloseable {
         }
         var corrupt = new CorruptLog(kept, partition, log.topicId(), nowMs, leaderEpoch, highWatermark);
         corruptLogs.add(corrupt, directory);
+        if (!isCordoned(directory.path())) {
+            // Another directory may lack the space that the old log will free here.
+            preferred.put(partition, directory.path());
+        }
         return corrupt;
     }
 

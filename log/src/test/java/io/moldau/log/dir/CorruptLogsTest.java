@@ -2,7 +2,9 @@ package io.moldau.log.dir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
+import io.moldau.log.LogMetrics;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.SimulatedStorage;
@@ -81,24 +83,24 @@ class CorruptLogsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 0, 3", "3, 0, 2", "4, 0, 2", "5, 0, 1", "9, 0, 1", "9, 1, 3", "9, -1, 3"})
+    @CsvSource({"2, 0, 4", "3, 0, 3", "4, 0, 3", "5, 0, 1", "9, 0, 1", "9, 1, 4", "9, -1, 4"})
     void onlySegmentsWhoseRecordsTheNewLogHasAreDeleted(int copied, int epochDifference, int left) throws IOException {
         append(copied, LogFixture.EPOCH + epochDifference);
 
         fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
 
-        assertThat(segments()).containsExactlyElementsOf(List.of(0L, 2L, 4L).subList(3 - left, 3));
+        assertThat(segments()).containsExactlyElementsOf(List.of(0L, 2L, 4L, 5L).subList(4 - left, 4));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 100})
     void aSegmentOfZerosIsNoEvidenceForTheOneBeforeIt(int bytes) throws IOException {
         storage.overwrite(SegmentFiles.path(corrupt.path(), 4, SegmentFiles.LOG), new byte[bytes]);
-        append(5, LogFixture.EPOCH);
+        append(4, LogFixture.EPOCH);
 
         fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
 
-        assertThat(segments()).containsExactly(2L, 4L);
+        assertThat(segments()).containsExactly(2L, 4L, 5L);
     }
 
     @Test
@@ -107,7 +109,7 @@ class CorruptLogsTest {
 
         fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
 
-        assertThat(segments()).containsExactly(2L, 4L);
+        assertThat(segments()).containsExactly(2L, 4L, 5L);
     }
 
     @Test
@@ -120,8 +122,25 @@ class CorruptLogsTest {
 
         fixture.dirs().corruptLogs().deleteCopiedSegments(corrupt, fixture.log());
 
-        assertThat(segments()).containsExactly(4L);
+        assertThat(segments()).containsExactly(5L);
         assertThat(corrupt.isContainedIn(fixture.log())).isTrue();
+    }
+
+    @Test
+    void theNewLogIsInTheDirectoryOfTheOldOne() throws IOException {
+        List<Path> paths = List.of(Path.of("/a"), Path.of("/b"));
+        try (var dirs = LogDirs.open(paths, storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE)) {
+            dirs.prefer(LogFixture.PARTITION.topicPartition(), paths.getLast());
+            dirs.getOrCreate(LogFixture.PARTITION, LogConfig.DEFAULTS)
+                    .appendAsLeader(fixture.batch(1), 1, AppendOrigin.CLIENT, time.milliseconds());
+
+            assertThat(dirs.setAsideCorrupt(LogFixture.PARTITION.topicPartition()))
+                    .isNotNull();
+
+            assertThat(dirs.getOrCreate(LogFixture.PARTITION, LogConfig.DEFAULTS)
+                            .logDir())
+                    .isEqualTo(paths.getLast());
+        }
     }
 
     private List<Long> segments() throws IOException {
