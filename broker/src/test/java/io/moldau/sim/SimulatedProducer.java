@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An idempotent producer with acks=all: numbers its records for each partition, has up to five batches in flight,
@@ -36,6 +37,10 @@ final class SimulatedProducer extends SimulatedClient {
         private boolean sentAgain;
         /// Everything before it had been acknowledged when it was sent.
         private boolean sentFirst;
+        /// A leader remembers five batches. More can follow one that waits at a former leader.
+        private int laterSent;
+
+        private boolean laterAcknowledged;
 
         Batch(int firstSequence, int count) {
             this.firstSequence = firstSequence;
@@ -161,6 +166,9 @@ final class SimulatedProducer extends SimulatedClient {
                 batch.sentFirst = first;
                 batch.sentAgain = again;
                 batch.sentBefore = true;
+                if (!again) {
+                    before(lane, batch).forEach(earlier -> earlier.laterSent++);
+                }
                 send(lane, batch, registration.leader());
                 if (again) {
                     // What is sent again goes alone, or the leader could have forgotten it behind what follows.
@@ -171,6 +179,10 @@ final class SimulatedProducer extends SimulatedClient {
             }
             first = false;
         }
+    }
+
+    private static Stream<Batch> before(Lane lane, Batch batch) {
+        return lane.batches.stream().takeWhile(it -> it != batch);
     }
 
     private void send(Lane lane, Batch batch, int leader) {
@@ -222,6 +234,7 @@ final class SimulatedProducer extends SimulatedClient {
     }
 
     private void acknowledged(Lane lane, Batch batch, int leader, long baseOffset) {
+        before(lane, batch).forEach(earlier -> earlier.laterAcknowledged = true);
         lane.batches.remove(batch);
         cluster()
                 .log()
@@ -257,9 +270,13 @@ final class SimulatedProducer extends SimulatedClient {
                     KAFKA_STORAGE_ERROR -> {}
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
                 // One that leads no more does not know what followed.
-                if (batch.sentFirst
+                boolean refused = batch.sentFirst
                         && cluster().operator() == null
-                        && cluster().checks().leads(leader, lane.partition)) {
+                        && cluster().checks().leads(leader, lane.partition);
+                if (refused && batch.laterAcknowledged && batch.laterSent >= MAX_IN_FLIGHT) {
+                    // It is written, as the next ones could otherwise not be.
+                    lane.batches.remove(batch);
+                } else if (refused) {
                     cluster()
                             .fail(
                                     "a producer that sent everything in order is out of order in "
