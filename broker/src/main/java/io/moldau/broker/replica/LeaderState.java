@@ -252,6 +252,12 @@ public final class LeaderState {
         if (position == null) {
             throw new IllegalArgumentException("broker " + brokerId + " has no replica of this partition");
         }
+        if (brokerEpoch < position.brokerEpoch()
+                && (brokerEpoch >= 0 || !eligibility.isStale(brokerId, position.brokerEpoch()))) {
+            // A waiting fetch from before the follower knew its broker epoch. At an idle partition no later fetch
+            // would correct it, and the follower could not join the ISR.
+            return highWatermark;
+        }
         position.fetched(offset, startOffset, brokerEpoch, logEndOffset, nowNanos);
         if (!isr.contains(brokerId)
                 && position.isProven()

@@ -66,6 +66,36 @@ class LeaderStateTest {
     }
 
     @Test
+    void aLateFetchWithoutABrokerEpochDoesNotKeepAFollowerOutOfTheIsr() {
+        var state = leader(List.of(1, 2), List.of(1), 10, 10);
+        fetch(state, 2, 10, 1);
+
+        state.onFollowerFetch(2, 10, 0, -1, 2, LAG, ALL);
+
+        assertThat(ids(state.proposeAnyExpansion(3, LAG, (_, epoch) -> epoch == 102)))
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void aFetchWithoutABrokerEpochCountsOnceTheKnownProcessIsReplaced() {
+        var state = leader(List.of(1, 2), List.of(1, 2), 10, 4);
+        fetch(state, 2, 5, 1);
+        var replaced = new LeaderState.Eligibility() {
+            @Override
+            public boolean isEligible(int brokerId, long brokerEpoch) {
+                return false;
+            }
+
+            @Override
+            public boolean isStale(int brokerId, long brokerEpoch) {
+                return true;
+            }
+        };
+
+        assertThat(state.onFollowerFetch(2, 10, 0, -1, 2, LAG, replaced)).isEqualTo(10);
+    }
+
+    @Test
     void theLowWatermarkIsTheEarliestStartOfThoseThatAreUp() {
         var state = leader(List.of(1, 2, 3), List.of(1, 2), 10, 10);
         assertThat(state.lowWatermark(5, ALL)).isEqualTo(-1); // nobody has fetched
