@@ -370,7 +370,12 @@ final class LogDirJournal {
     void copy(TopicPartition from, TopicPartition to, Uuid topicId) throws IOException {
         synchronized (this) {
             // A start must find the two entries together, so the log is known by then.
-            var log = logs.computeIfAbsent(from, _ -> new RememberedLog(topicId));
+            var log = logs.computeIfAbsent(from, _ -> {
+                // Unknown is not empty: its files are to be read.
+                var unknown = new RememberedLog(topicId);
+                unknown.changes(topicId);
+                return unknown;
+            });
             appendTwice(frame(STATE, out -> writeState(out, to, log)));
             logs.put(to, log);
         }

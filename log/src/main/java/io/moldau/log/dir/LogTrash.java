@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// The logs of deleted topics that can still be undeleted. They are closed, and their folders have [TrashNames]. Moving
 /// a log in or out renames its folder and copies nothing.
 ///
-/// Thread-safe, as long as one thread at a time works on a partition.
+/// Thread-safe, as long as one thread at a time works on a partition. Changes take a lock, because a log that a full
+/// disk left under its topic's name is moved by the thread that next needs that name.
 public final class LogTrash {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrash.class);
 
@@ -91,7 +92,7 @@ public final class LogTrash {
     /// Fsyncs and closes the partition's log, and frees its name.
     ///
     /// @throws ApiException if the disk is full; the log keeps its name then
-    public void add(TopicPartition partition) {
+    public synchronized void add(TopicPartition partition) {
         var log = live.get(partition);
         if (log == null) {
             return;
@@ -100,9 +101,11 @@ public final class LogTrash {
         owner.cancelMove(partition);
         // From a directory that was missing while the topic was last undeleted.
         setAside(name);
-        unmoved.add(partition);
         try {
             rename(log, live, name, trashed, untouched);
+        } catch (ApiException e) {
+            unmoved.add(partition);
+            throw e;
         } catch (StorageException e) {
             // It stands in for the log, so that an undelete finds a failed directory and does not start an empty log.
             var directory = owner.at(log.logDir());
@@ -115,17 +118,25 @@ public final class LogTrash {
 
     /// To be called before a partition's log is looked up or created. Takes it out of the trash if it is there.
     void prepare(TopicIdPartition partition, LogConfig config) {
+        // Other partitions must not wait for the fsyncs of a deletion.
+        if (!unmoved.isEmpty()
+                || (!trashed.isEmpty()
+                        && trashed.containsKey(TrashNames.of(partition.topicId(), partition.partition())))) {
+            restore(partition, config);
+        }
+    }
+
+    private synchronized void restore(TopicIdPartition partition, LogConfig config) {
         if (unmoved.contains(partition.topicPartition())) {
             add(partition.topicPartition());
         }
         for (var other : unmoved) {
             var log = live.get(other);
-            if (log != null && log.topicId().equals(partition.topicId())) {
+            if (log != null
+                    && other.partition() == partition.partition()
+                    && log.topicId().equals(partition.topicId())) {
                 add(other);
             }
-        }
-        if (trashed.isEmpty()) {
-            return;
         }
         var name = TrashNames.of(partition.topicId(), partition.partition());
         var log = trashed.get(name);
@@ -192,7 +203,7 @@ public final class LogTrash {
     /// Deletes a log of the trash with the next round of maintenance.
     ///
     /// @param name by [TrashNames]
-    public void purge(TopicPartition name) {
+    public synchronized void purge(TopicPartition name) {
         var log = trashed.get(name);
         if (log != null) {
             owner.deleteFiles(log);
@@ -211,7 +222,7 @@ public final class LogTrash {
     /// Keeps a log of the trash as a stray.
     ///
     /// @param name by [TrashNames]
-    public void setAside(TopicPartition name) {
+    public synchronized void setAside(TopicPartition name) {
         var log = trashed.get(name);
         if (log != null) {
             owner.setFilesAside(log);

@@ -14,13 +14,17 @@ import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.recovery.PartitionMetadataFile;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -137,6 +141,37 @@ class LogTrashTest {
         dirs.trash().add(ORDERS.topicPartition());
         assertThat(LogFixture.records(append(dirs, RENAMED, 1))).as(when).hasSize(21);
         return crashed;
+    }
+
+    @Test
+    void anUndeleteLeavesAnotherPartitionAloneThatIsStillOnItsWayToTheTrash() throws Exception {
+        var beforeRename = new ArrayDeque<Runnable>();
+        var interrupted = (LogStorage) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("rename")
+                            && !beforeRename.isEmpty()
+                            && storage.isDirectory((Path) arguments[0])) {
+                        beforeRename.remove().run();
+                    }
+                    try {
+                        return method.invoke(storage, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        var dirs = LogDirs.open(
+                List.of(DIRECTORY), interrupted, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);
+        var second = new TopicIdPartition(ID, new TopicPartition("orders", 1));
+        append(dirs, ORDERS, 20);
+        append(dirs, second, 20);
+        dirs.trash().add(second.topicPartition());
+        beforeRename.add(() -> dirs.getOrCreate(second, CONFIG));
+
+        dirs.trash().add(ORDERS.topicPartition());
+
+        assertThat(beforeRename).isEmpty();
+        assertThat(LogFixture.records(dirs.getOrCreate(ORDERS, CONFIG))).hasSize(20);
+        assertThat(LogFixture.records(dirs.getOrCreate(second, CONFIG))).hasSize(20);
     }
 
     @Test
