@@ -306,9 +306,9 @@ final class FollowerAppends {
                 ? view.logEndOffset()
                 : partition.highWatermark();
         // The stored high watermark trails by seconds after a kill, so it says nothing about a young log. A leader that
-        // shares no record with such a log has probably lost its own.
+        // shares no record with such a log has probably lost its own, unless it has all that this log deleted.
         boolean wholeEarlierLog =
-                from == view.localLogStartOffset() && from < Math.min(endAtStart, view.logEndOffset());
+                (from == 0 || offset < view.localLogStartOffset()) && from < Math.min(endAtStart, view.logEndOffset());
         if (from < suspectUpTo || wholeEarlierLog) {
             partition.services.replication().truncations().keep(log, from, term);
         }

@@ -564,6 +564,26 @@ class ReplicationTest {
     }
 
     @Test
+    void anUncommittedTailIsNotCopiedAsideBecauseAllBeforeItWasDeleted() {
+        start(7, 1, 1, 2);
+        cluster.lead(1, List.of(1, 2));
+        cluster.pass(600);
+        broker(1).produce("m1");
+        cluster.pass(600);
+        broker(1).partition().deleteRecordsBefore(1);
+        cluster.pass(600);
+        broker(2).crash(false);
+        broker(1).produce("m2");
+        broker(1).crash(false);
+        cluster.lead(2, List.of(2));
+        broker(2).restart();
+        broker(1).restart();
+        cluster.pass(3000);
+        assertThat(broker(1).partition().logEndOffset()).isOne();
+        assertThat(copies(1)).isEmpty();
+    }
+
+    @Test
     void anUncommittedTailIsTruncatedWithoutACopy() {
         start(7, 1, 1, 2);
         cluster.lead(1, List.of(1, 2));
