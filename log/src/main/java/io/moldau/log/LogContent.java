@@ -320,7 +320,7 @@ final class LogContent {
     }
 
     /// See [PartitionLog#saveLedEpoch].
-    void saveLedEpoch() {
+    void saveLedEpoch(int epoch) {
         lock();
         try {
             if (home.isRetired()) {
@@ -328,8 +328,8 @@ final class LogContent {
             }
             ensureOpen();
             long end = state.view().logEndOffset();
-            if (epochs.history().endsWithEmptyEpochAfterGap(end)) {
-                epochs.keepLatest(end);
+            if (epochs.history().assign(epoch, end).endsWithEmptyEpochAfterGap(end)) {
+                epochs.keep(epoch, end);
                 home.noteUnsaved();
                 epochs.save();
                 flush.awaitEpochs();
@@ -341,7 +341,7 @@ final class LogContent {
                 throw home.failed(e);
             }
             // The partition would be left without a leader. If the log is open, the next checkpoint writes the file.
-            LOG.warn("Leading without a stored leader epoch partition={} reason={}", partition(), e.getMessage());
+            LOG.warn("A leader epoch was not stored partition={} reason={}", partition(), e.getMessage());
         } finally {
             unlock();
         }

@@ -41,12 +41,13 @@ final class LogEpochs {
         return entry == null ? -1 : entry.epoch();
     }
 
-    /// Keeps the latest epoch, which begins at the log's end, until the records change.
-    void keepLatest(long logEndOffset) {
-        led = new LeaderEpochHistory.Entry(history.latestEpoch(), logEndOffset);
+    /// Keeps an epoch that begins at the log's end until the records change.
+    void keep(int epoch, long logEndOffset) {
+        led = new LeaderEpochHistory.Entry(epoch, logEndOffset);
+        changed = true;
     }
 
-    /// The log has other records than those with which this replica led.
+    /// The log has other records than those with which that leader began.
     void recordsChanged() {
         var entry = led;
         if (entry != null) {
@@ -101,8 +102,7 @@ final class LogEpochs {
         var untilEnd = history.truncateFromEnd(endOffset + 1);
         cut(endOffset);
         if (untilEnd.endsWithEmptyEpochAfterGap(endOffset)) {
-            led = new LeaderEpochHistory.Entry(untilEnd.latestEpoch(), endOffset);
-            changed = true;
+            keep(untilEnd.latestEpoch(), endOffset);
         }
     }
 

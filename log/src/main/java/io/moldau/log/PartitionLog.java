@@ -404,11 +404,11 @@ public final class PartitionLog implements ScrubbedLog {
         content.beginEpoch(leaderEpoch);
     }
 
-    /// Writes the epoch that has just begun to the epoch file, for a leader that is about to commit records of
-    /// earlier epochs. Until it appends, nothing else shows that this log replaced those of the leaders in
-    /// between. Does nothing if there can have been none, and does not wait for an fsync.
-    public void saveLedEpoch() {
-        content.saveLedEpoch();
+    /// Writes an epoch without records to the epoch file, for a replica whose records are committed in it. Nothing
+    /// else shows that this log replaced those of the leaders in between. Does nothing if there can have been none,
+    /// and does not wait for an fsync.
+    public void saveLedEpoch(int leaderEpoch) {
+        content.saveLedEpoch(leaderEpoch);
     }
 
     /// Whether a power cut can still undo [#saveLedEpoch]. Any flush ends that.

@@ -50,6 +50,12 @@ final class FollowerAppends {
     /// Owned by the mailbox. By this node's metadata, which is newer than its registration; the leader's may not be.
     private boolean inSync;
 
+    /// Owned by the mailbox: whether an assigned replica is outside the ISR.
+    private boolean underReplicated;
+
+    /// Owned by the mailbox: the term whose leader has committed all records here, although none is of its epoch.
+    private @Nullable FollowerTerm committedBy;
+
     /// Of the last fetch while it was throttled.
     private volatile int fetchedBytes;
 
@@ -75,6 +81,8 @@ final class FollowerAppends {
         int localId = partition.services.localId();
         inSync = registration.isr().contains(localId);
         balancing = registration.isBalancing() && registration.addingReplicas().contains(localId) && !inSync;
+        underReplicated = registration.isr().size() < registration.replicas().size();
+        saveCommittingEpoch();
     }
 
     /// Inside the mailbox: this node begins to lead.
@@ -131,7 +139,12 @@ final class FollowerAppends {
                             compactedCopy.caughtUp();
                         }
                     }
+                    long before = partition.highWatermark();
                     partition.raise(Math.min(leaderHighWatermark, log.view().logEndOffset()), true);
+                    if (partition.highWatermark() > before) {
+                        committedBy = lacksEpochOf(term) ? term : null;
+                        saveCommittingEpoch();
+                    }
                 });
             } finally {
                 records.release();
@@ -144,6 +157,28 @@ final class FollowerAppends {
         } else {
             partition.mailbox.submit(step);
         }
+    }
+
+    private boolean lacksEpochOf(FollowerTerm term) {
+        return log.electionEpoch() < term.leaderEpoch() - 1
+                && partition.highWatermark() == log.view().logEndOffset();
+    }
+
+    /// Inside the mailbox. A replica outside the ISR may have a later epoch than these records, and would be elected
+    /// by its log if the leader's disk were lost. Only a member of the ISR knows that it has all committed records.
+    private void saveCommittingEpoch() {
+        FollowerTerm term = committedBy;
+        if (term == null || !inSync || !underReplicated) {
+            return;
+        }
+        committedBy = null;
+        Runnable save = () -> carryOut(term, () -> {
+            if (inSync && lacksEpochOf(term)) {
+                log.saveLedEpoch(term.leaderEpoch());
+                partition.flushes.forceIfWanted();
+            }
+        });
+        partition.diskThreads().execute(() -> partition.mailbox.submit(save));
     }
 
     /// The log then replaces its segment, which takes fsyncs.

@@ -271,7 +271,7 @@ public final class Partition {
             deferredElection = null;
             followerAppends.beginLeading();
             log.beginEpoch(registration.leaderEpoch());
-            if (registration.replicas().size() > 1 && !prepareToCommitInherited()) {
+            if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration.leaderEpoch())) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 return;
             }
@@ -302,10 +302,10 @@ public final class Partition {
     /// An election by reported logs prefers those unless this log shows the epoch that committed its own.
     ///
     /// @return false if the disk has failed
-    private boolean prepareToCommitInherited() {
+    private boolean prepareToCommitInherited(int leaderEpoch) {
         try {
             if (highWatermark < log.view().logEndOffset()) {
-                log.saveLedEpoch();
+                log.saveLedEpoch(leaderEpoch);
             }
             return true;
         } catch (StorageException e) {

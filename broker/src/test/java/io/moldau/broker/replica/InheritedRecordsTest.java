@@ -26,12 +26,15 @@ import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
+import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,7 @@ class InheritedRecordsTest {
     private final SimulatedStorage storage = new SimulatedStorage(time, random);
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private Durability durability = Durability.REPLICATED;
+    private List<Integer> replicas = List.of(1, 2);
     private MetadataImage image = MetadataImage.EMPTY;
     private LogDirs logs;
     private PartitionRegistry partitions;
@@ -106,8 +110,8 @@ class InheritedRecordsTest {
 
     private void change(int epoch, int leader, List<Integer> isr) {
         var partition = new PartitionRegistration(
-                List.of(1, 2),
-                List.of(Uuid.ZERO, Uuid.ZERO),
+                replicas,
+                Collections.nCopies(replicas.size(), Uuid.ZERO),
                 isr,
                 List.of(),
                 List.of(),
@@ -199,6 +203,40 @@ class InheritedRecordsTest {
         assertThat(log().electionEpoch()).isEqualTo(4);
         restart(storage::killProcess);
         assertReports(4, 2);
+    }
+
+    @Test
+    void aFollowerStoresTheEpochOnceItIsInSyncAndAnotherReplicaIsNot() throws Exception {
+        replicas = List.of(1, 2, 3);
+        change(4, 2, List.of(2));
+        learnOfCommitInEpoch4();
+        assertThat(log().electionEpoch()).isEqualTo(2);
+
+        change(4, 2, List.of(1, 2));
+
+        Await.until("the epoch is stored", () -> log().electionEpoch() == 4);
+        restart(storage::killProcess);
+        assertReports(4, 2);
+    }
+
+    @Test
+    void anInSyncFollowerStoresTheEpochThatCommitsItsRecords() throws Exception {
+        replicas = List.of(1, 2, 3);
+        change(4, 2, List.of(1, 2));
+
+        learnOfCommitInEpoch4();
+
+        Await.until("the epoch is stored", () -> log().electionEpoch() == 4);
+    }
+
+    private void learnOfCommitInEpoch4() throws Exception {
+        var done = new CompletableFuture<FollowerOutcome>();
+        partitions
+                .onlinePartitions()
+                .iterator()
+                .next()
+                .appendAsFollower(new FollowerTerm(2, 4), 2, HeapRecords.empty(), 2, done::complete);
+        assertThat(done.get()).isInstanceOf(FollowerOutcome.Position.class);
     }
 
     @Test
