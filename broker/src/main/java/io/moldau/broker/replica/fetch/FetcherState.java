@@ -124,6 +124,10 @@ record FetcherState(
         };
     }
 
+    FetcherState withLastEpoch(int epoch) {
+        return new FetcherState(leaderEpoch, fetchOffset, epoch, phase, failures, retryNanos);
+    }
+
     /// Time has passed: whoever has waited long enough fetches again.
     FetcherState onTime(long nowNanos) {
         return phase == Phase.BACKING_OFF && nowNanos - retryNanos >= 0 ? in(Phase.FETCHING) : this;

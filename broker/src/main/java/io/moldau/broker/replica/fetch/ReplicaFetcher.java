@@ -769,6 +769,11 @@ final class ReplicaFetcher {
                         leaderId,
                         error,
                         message);
+                // Loading the log may have dropped an epoch without records, for which the leader refuses the fetch.
+                if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE
+                        && !it.partition.log().isInDoubt()) {
+                    state = state.withLastEpoch(it.partition.log().view().latestEpoch());
+                }
             } else if (size > 0
                     && outcome instanceof FollowerOutcome.Position(long end, int epoch)
                     && end == asked.fetchOffset()) {

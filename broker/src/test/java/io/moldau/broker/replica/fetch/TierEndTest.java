@@ -25,6 +25,7 @@ class TierEndTest {
 
     private final ReplicaCluster cluster = new ReplicaCluster(1, 1, 1, 2);
     private final Broker broker = Objects.requireNonNull(cluster.brokers.get(1));
+    private Runnable duringDownload = () -> {};
 
     @BeforeEach
     void writeInTwoEpochs() {
@@ -77,6 +78,26 @@ class TierEndTest {
         assertThat(broker.hazards.all()).isEmpty();
     }
 
+    /// A log that was not open has its last epoch from the journal, and drops it once it is loaded.
+    @Test
+    void aFollowerThatDropsItsEpochWithoutRecordsMeanwhileCatchesUp() {
+        cluster.pass(1200);
+        elect();
+        Broker next = Objects.requireNonNull(cluster.brokers.get(2));
+        next.partition().log().advanceLogStartOffset(4);
+        broker.partition().log().advanceLogStartOffset(4);
+        useTier(new TierPointer(1, 0, 4, 1, 100, "manifest"), 4);
+        duringDownload = () -> broker.partition().log().truncateTo(4);
+        cluster.lead(2, List.of(2));
+        cluster.settle();
+
+        next.produce("new");
+        cluster.pass(2000);
+
+        assertThat(broker.values()).containsExactly("new");
+        assertThat(cluster.partitionState().isr()).contains(1);
+    }
+
     private void electWithTierWhoseBatchesEndAt(long batchesEnd) {
         useTier(new TierPointer(1, 0, TIER_END, 0, 100, "manifest"), batchesEnd);
         elect();
@@ -90,6 +111,7 @@ class TierEndTest {
         broker.readTierFrom((RemoteLog) Proxy.newProxyInstance(
                 RemoteLog.class.getClassLoader(), new Class<?>[] {RemoteLog.class}, (proxy, method, arguments) -> {
                     assertThat(method.getName()).isEqualTo("end");
+                    duringDownload.run();
                     return CompletableFuture.completedFuture(new RemoteLog.End(batchesEnd, ByteBuffer.allocate(0)));
                 }));
     }
