@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -312,15 +314,19 @@ public final class TierReader implements RemoteLog {
 
     @Override
     public CompletableFuture<End> end(Partition partition, TierPointer tier) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return downloadEnd(tiers.prefix(partition), tier);
-                    } catch (StoreException e) {
-                        throw failed(e);
-                    }
-                },
-                threads);
+        Supplier<End> download = () -> {
+            try {
+                return downloadEnd(tiers.prefix(partition), tier);
+            } catch (StoreException e) {
+                throw failed(e);
+            }
+        };
+        try {
+            return CompletableFuture.supplyAsync(download, threads);
+        } catch (RejectedExecutionException stopping) {
+            // These threads end before the fetchers do.
+            return CompletableFuture.failedFuture(stopping);
+        }
     }
 
     private End downloadEnd(String prefix, TierPointer tier) throws StoreException {
