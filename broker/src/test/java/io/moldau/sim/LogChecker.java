@@ -131,7 +131,7 @@ final class LogChecker {
         cluster.log().note(node, "cut", id.topicPartition(), mirror.size(), to);
         if (mirror.isLossPossible()) {
             mirror.lookedAtAfterLoss(true);
-        } else if (!mirror.isTakenAway() && !(to == 0 && mirror.isFirstCopy() && isSetAside(node, id))) {
+        } else if (!mirror.isTakenAway() && !(to == 0 && mirror.isFirstCopy() && isSetAsideAsOutdated(node, id))) {
             History history = cluster.checks().commits().history(id);
             long end = Math.min(Math.min(mirror.size(), history.size()), seen.mayLackFrom);
             for (int offset = to; offset < end; offset++) {
@@ -147,10 +147,11 @@ final class LogChecker {
         mirror.cut(to);
     }
 
-    private static boolean isSetAside(SimulatedNode node, TopicIdPartition id) {
+    private boolean isSetAsideAsOutdated(SimulatedNode node, TopicIdPartition id) {
         SimulatedNode.Process process = node.process();
         SimulatedNode.Broker broker = process == null ? null : process.broker();
         return broker != null
+                && cluster.scenario().isCompacted(id.topic())
                 && broker.view().logs().corruptLogs().pending().stream()
                         .anyMatch(it -> it.topicId().equals(id.topicId())
                                 && it.partition().partition() == id.partition());
