@@ -158,20 +158,11 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
     }
 
     /// A replica that the metadata has in a directory that works, while it is in one that failed:
-    /// in that. One that cannot be opened yet is lost if another can lead instead. Else null.
+    /// in that, else null.
     private @Nullable Uuid ofOffline(TopicPartition partition, PartitionRegistration registration) {
         Path failed = lost.get(partition);
         if (failed == null && partitions.isLeftBehind(partition, registration)) {
             failed = partitions.failedDirectory();
-        }
-        if (failed == null
-                && partitions.isRetried(partition)
-                && LogRenewal.completeOthers(
-                                registration,
-                                partitions.localId(),
-                                partitions.image().cluster()::isActive)
-                        > 0) {
-            return PartitionRegistration.LOST;
         }
         return failed == null ? null : directoryIds.get(failed);
     }

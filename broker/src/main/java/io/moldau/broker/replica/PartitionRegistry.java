@@ -353,11 +353,6 @@ public final class PartitionRegistry implements AutoCloseable {
         }
     }
 
-    /// Whether the replica is offline, and [#retryOffline] will try to open it.
-    boolean isRetried(TopicPartition partition) {
-        return openRetries.contains(partition);
-    }
-
     /// Where a directory could not be opened, what it holds is not known here; an empty log elsewhere
     /// must not take its place.
     private boolean isInFailedDirectory(TopicIdPartition id, PartitionRegistration registration) {

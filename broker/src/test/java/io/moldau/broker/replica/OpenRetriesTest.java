@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.common.FaultHandler;
 import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
-import io.moldau.common.time.HashedWheelTimer;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogMetrics;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.SimulatedStorage;
-import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -21,21 +19,15 @@ import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
 import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.metadata.record.RegisterBrokerRecord;
 import io.moldau.metadata.record.RemoveTopicRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.MockTime;
-import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +47,6 @@ class OpenRetriesTest {
     private LogDirs logs;
     private PartitionRegistry partitions;
     private RecoveryGate gate;
-    private final List<Uuid> reportedDirectories = new ArrayList<>();
 
     @BeforeEach
     void createAgain() throws IOException {
@@ -64,7 +55,7 @@ class OpenRetriesTest {
                 1, logs, () -> image, time, new TailCache(new HeapMemory(), 1 << 20, 1 << 16), faults);
         var changes =
                 new PartitionChangesPublisher(partitions, (of, topic) -> new TopicSettings(LogConfig.DEFAULTS, 1));
-        gate = new RecoveryGate(logs.recovery(), Runnable::run, List.of(changes, assignments()));
+        gate = new RecoveryGate(logs.recovery(), Runnable::run, List.of(changes));
         create(OLD);
         Objects.requireNonNull(logs.get(PARTITION))
                 .appendAsLeader(
@@ -76,18 +67,6 @@ class OpenRetriesTest {
         delete(OLD);
         create(NEW);
         assertThat(partitions.get(PARTITION)).isInstanceOf(HostedPartition.Offline.class);
-    }
-
-    private DirectoryAssignments assignments() {
-        var controller = (NodeToController) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {NodeToController.class}, (_, _, arguments) -> {
-                    ((AssignReplicasToDirsRequestData) arguments[1])
-                            .directories()
-                            .forEach(it -> reportedDirectories.add(it.id()));
-                    return new CompletableFuture<>();
-                });
-        var timer = new HashedWheelTimer(0, () -> {});
-        return new DirectoryAssignments(partitions, Map.of(), () -> 1, controller, time, timer, Runnable::run, faults);
     }
 
     @AfterEach
@@ -125,47 +104,20 @@ class OpenRetriesTest {
                 .isNotInstanceOfAny(HostedPartition.Online.class, HostedPartition.Offline.class);
     }
 
-    @Test
-    void theReplicaGivesUpItsRoleOnlyIfAnotherIsInSync() {
-        publish(MetadataRecords.of(RegisterBrokerRecord.newBuilder()
-                .setBrokerId(2)
-                .setFenced(false)
-                .build()));
-        assign(NEW, List.of(1), 2);
-        assertThat(reportedDirectories).isEmpty();
-
-        assign(NEW, List.of(1, 2), 3);
-
-        assertThat(reportedDirectories).containsExactly(PartitionRegistration.LOST);
-    }
-
     private void retryLater() {
         time.advanceMillis(5_000);
         partitions.retryOffline(gate);
     }
 
     private void create(Uuid id) {
+        List<Integer> local = List.of(1);
+        List<Integer> none = List.of();
+        var partition = new PartitionRegistration(
+                local, List.of(Uuid.ZERO), local, none, none, none, none, 1, LeaderRecoveryState.RECOVERED, 1, 1);
         publish(MetadataRecords.of(TopicRecord.newBuilder()
                 .setName("t")
                 .setTopicId(MetadataRecords.id(id))
                 .build()));
-        assign(id, List.of(1), 1);
-    }
-
-    private void assign(Uuid id, List<Integer> isr, int epoch) {
-        List<Integer> none = List.of();
-        var partition = new PartitionRegistration(
-                List.of(1, 2),
-                List.of(Uuid.ZERO, Uuid.ZERO),
-                isr,
-                none,
-                none,
-                none,
-                none,
-                1,
-                LeaderRecoveryState.RECOVERED,
-                epoch,
-                epoch);
         publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(id), 0)));
     }
 
