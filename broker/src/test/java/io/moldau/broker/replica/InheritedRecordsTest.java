@@ -260,6 +260,18 @@ class InheritedRecordsTest {
     }
 
     @Test
+    void aCorruptLogIsNoFaultOfTheNode() throws IOException {
+        restart(logs::close);
+        storage.delete(Path.of("/data/t-0/00000000000000000000.log"));
+
+        change(10, 1, List.of(1, 2));
+        change(12, 1, List.of(1, 2));
+
+        assertThat(faults.faults()).isEmpty();
+        assertThat(log().refusal()).isNotNull();
+    }
+
+    @Test
     void aFullDiskDoesNotPreventTheElection() {
         storage.quota(0);
         commitInEpoch4();
