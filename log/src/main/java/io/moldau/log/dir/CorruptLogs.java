@@ -139,11 +139,11 @@ public final class CorruptLogs {
                     .toList();
             long start = copy.view().localLogStartOffset();
             int copied = offsets.size() - 1;
-            boolean contained = log.isContainedIn(copy);
-            while (!contained
-                    && copied > 0
-                    && offsets.get(copied) > start
-                    && !hasFirstBatch(copy, log, offsets.get(copied))) {
+            while (copied > 0 && offsets.get(copied) > start && !hasFirstBatch(copy, log, offsets.get(copied))) {
+                if (log.isContainedIn(copy) && hasFirstBatch(copy, log, offsets.get(copied - 1))) {
+                    // The empty last segment has no batch to compare.
+                    break;
+                }
                 copied--;
             }
             for (int i = 0; i < copied; i++) {

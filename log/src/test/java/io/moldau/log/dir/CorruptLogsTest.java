@@ -143,6 +143,16 @@ class CorruptLogsTest {
         }
     }
 
+    @Test
+    void aLostHighWatermarkIsNoEvidenceOfACopy() throws IOException {
+        append(9, LogFixture.EPOCH + 1);
+        var stale = new CorruptLog(corrupt.path(), corrupt.partition(), corrupt.topicId(), 0, -1, 0);
+
+        fixture.dirs().corruptLogs().deleteCopiedSegments(stale, fixture.log());
+
+        assertThat(segments()).hasSize(4);
+    }
+
     private List<Long> segments() throws IOException {
         return storage.list(corrupt.path()).stream()
                 .map(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG))
