@@ -12,9 +12,13 @@ import io.moldau.metadata.image.TopicImage;
 import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class LogRenewal {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRenewal.class);
+
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// What there is to do for a replica without a usable log.
     enum Step {
@@ -77,6 +83,11 @@ public final class LogRenewal {
     private final DirectoryAssignments assignments;
     private final RecoveryGate gate;
     private final SetAsideLogs setAside;
+    private final Time time;
+
+    /// The logs that the loader is about to set aside. Filled only when it is empty.
+    private final Queue<PartitionLog> admitted = new ConcurrentLinkedQueue<>();
+
     private final Set<TopicPartition> told = ConcurrentHashMap.newKeySet();
 
     /// The replicas that are reported as lost, with the topic ids of their old logs.
@@ -93,12 +104,14 @@ public final class LogRenewal {
         this.partitions = partitions;
         this.assignments = assignments;
         this.gate = gate;
+        this.time = time;
         this.setAside = new SetAsideLogs(logs, partitions, hazards, time);
     }
 
     /// Goes one step on with each such replica.
     public void look() {
         var budgets = new HashMap<Path, CopyBudget>();
+        boolean mayBegin = admitted.isEmpty();
         for (PartitionLog log : logs.watchedLogs()) {
             if (log.isOutdated() && step(log.topicPartition()) == Step.KEEP) {
                 // It is better than no log. The next fetch finds it outdated again.
@@ -106,8 +119,11 @@ public final class LogRenewal {
                 givenUp.remove(log.topicPartition());
                 assignments.found(log.topicPartition());
             } else if (log.isOutdated() || log.refusal() != null) {
-                renew(log, budgets);
+                renew(log, mayBegin, budgets);
             }
+        }
+        if (mayBegin && !admitted.isEmpty()) {
+            gate.again(this::beginSome);
         }
         givenUp.forEach((partition, topicId) -> {
             if (hasEnded(partition, topicId)) {
@@ -151,7 +167,7 @@ public final class LogRenewal {
         assignments.lostLog(log.topicPartition());
     }
 
-    private void renew(PartitionLog log, Map<Path, CopyBudget> budgets) {
+    private void renew(PartitionLog log, boolean mayBegin, Map<Path, CopyBudget> budgets) {
         TopicPartition partition = log.topicPartition();
         switch (step(partition)) {
             case KEEP -> {
@@ -174,8 +190,8 @@ public final class LogRenewal {
             }
             case WAIT -> {}
             case BEGIN_AGAIN -> {
-                if (hasSpaceForCopy(log, budgets)) {
-                    gate.again(partition, () -> beginAgain(log));
+                if (mayBegin && hasSpaceForCopy(log, budgets)) {
+                    admitted.add(log);
                 }
             }
         }
@@ -199,6 +215,23 @@ public final class LogRenewal {
         return registration == null || !registration.replicas().contains(partitions.localId())
                 ? Step.WAIT
                 : Step.of(registration, partitions.localId(), partitions.image().cluster()::isActive);
+    }
+
+    /// Each log takes fsyncs on the metadata loader's thread, so the rest wait behind newer metadata.
+    private Set<TopicPartition> beginSome() {
+        var begun = new HashSet<TopicPartition>();
+        long start = time.nanoseconds();
+        for (PartitionLog log = admitted.peek(); log != null; log = admitted.peek()) {
+            if (time.nanoseconds() - start >= TURN_NANOS) {
+                gate.again(this::beginSome);
+                break;
+            }
+            if (beginAgain(log)) {
+                begun.add(log.topicPartition());
+            }
+            admitted.remove();
+        }
+        return begun;
     }
 
     /// On the metadata loader's thread, so that nothing changes meanwhile.

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,14 +58,9 @@ public final class RecoveryGate implements MetadataPublisher {
         }
     }
 
-    /// Has those behind hear of a partition as if it were new.
+    /// Has those behind hear of partitions as if they were new, with one delta, since each costs time for all topics.
     ///
-    /// @param first done before, on the metadata loader's thread; nothing happens if it returns false
-    void again(TopicPartition partition, BooleanSupplier first) {
-        again(() -> first.getAsBoolean() ? Set.of(partition) : Set.of());
-    }
-
-    /// The same for the partitions that `first` returns, with one delta: each costs time for all topics.
+    /// @param first done before, on the metadata loader's thread; returns the partitions
     void again(Supplier<Set<TopicPartition>> first) {
         try {
             loader.execute(() -> {
