@@ -16,6 +16,7 @@ import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.storage.StorageException;
 import io.moldau.metadata.image.TierPointer;
+import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.wire.protocol.BufferRecords;
 import java.util.ArrayList;
@@ -271,7 +272,7 @@ public final class Partition {
             deferredElection = null;
             followerAppends.beginLeading();
             log.beginEpoch(registration.leaderEpoch());
-            if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration.leaderEpoch())) {
+            if (registration.replicas().size() > 1 && !prepareToCommitInherited(registration)) {
                 follow(registration.leaderEpoch(), PartitionRegistration.NO_LEADER, Errors.NOT_LEADER_OR_FOLLOWER);
                 return;
             }
@@ -302,10 +303,12 @@ public final class Partition {
     /// An election by reported logs prefers those unless this log shows the epoch that committed its own.
     ///
     /// @return false if the disk has failed
-    private boolean prepareToCommitInherited(int leaderEpoch) {
+    private boolean prepareToCommitInherited(PartitionRegistration registration) {
         try {
-            if (highWatermark < log.view().logEndOffset()) {
-                log.saveLedEpoch(leaderEpoch);
+            // After an unclean election, a leader in between may have lacked even the committed records.
+            if (highWatermark < log.view().logEndOffset()
+                    || registration.leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
+                log.saveLedEpoch(registration.leaderEpoch());
             }
             return true;
         } catch (StorageException e) {

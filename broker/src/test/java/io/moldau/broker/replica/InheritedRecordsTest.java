@@ -51,6 +51,7 @@ class InheritedRecordsTest {
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private Durability durability = Durability.REPLICATED;
     private List<Integer> replicas = List.of(1, 2);
+    private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
     private MetadataImage image = MetadataImage.EMPTY;
     private LogDirs logs;
     private PartitionRegistry partitions;
@@ -118,7 +119,7 @@ class InheritedRecordsTest {
                 List.of(),
                 List.of(),
                 leader,
-                LeaderRecoveryState.RECOVERED,
+                recoveryState,
                 epoch,
                 epoch);
         publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
@@ -237,6 +238,20 @@ class InheritedRecordsTest {
                 .next()
                 .appendAsFollower(new FollowerTerm(2, 4), 2, HeapRecords.empty(), 2, done::complete);
         assertThat(done.get()).isInstanceOf(FollowerOutcome.Position.class);
+    }
+
+    @Test
+    void anUncleanLeaderStoresItsEpochAlthoughAllItsRecordsAreCommitted() throws IOException {
+        log().setHighWatermark(2);
+        restart(logs::close);
+        assertThat(log().highWatermark()).isEqualTo(2);
+        recoveryState = LeaderRecoveryState.RECOVERING;
+
+        change(10, 1, List.of(1));
+
+        assertThat(storage.readAll(Path.of("/data/t-0/leader-epoch-checkpoint")))
+                .asString()
+                .endsWith("10 2\n");
     }
 
     @Test
