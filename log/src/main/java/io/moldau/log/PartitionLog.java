@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -420,6 +421,13 @@ public final class PartitionLog implements ScrubbedLog {
     /// with the same records. -1 if there is none.
     public int electionEpoch() {
         return Math.max(view().latestEpoch(), epochs.ledEpoch());
+    }
+
+    /// Empty if there is no record or the files have not been opened; it does not open them.
+    public OptionalInt lastRecordEpoch() {
+        var state = content.state();
+        int epoch = state.open() ? epochs.history().epochForOffset(state.view().logEndOffset() - 1) : -1;
+        return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
     }
 
     /// Where an epoch ends, as OffsetForLeaderEpoch asks; [LeaderEpochHistory#UNDEFINED] if the log cannot know.

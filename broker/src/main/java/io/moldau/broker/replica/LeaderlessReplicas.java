@@ -85,11 +85,19 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     /// Adds the reports to a heartbeat that is about to be sent.
     public synchronized void addTo(BrokerHeartbeatRequest.Builder heartbeat) {
         heartbeat.setReportsPositions(true);
-        for (int left = Math.min(leaderless.size(), MAX_REPORTS); left > 0; left--) {
+        for (int left = Math.min(leaderless.size(), MAX_REPORTS);
+                left > 0 && heartbeat.getPositionsCount() < MAX_REPORTS;
+                left--) {
             var next = leaderless.pollFirstEntry();
             leaderless.putLast(next.getKey(), next.getValue());
             ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
             if (position != null) {
+                if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
+                    int recordEpoch = log.lastRecordEpoch().orElse(position.getLastEpoch());
+                    if (recordEpoch < position.getLastEpoch()) {
+                        heartbeat.addPositions(position.toBuilder().setLastEpoch(recordEpoch));
+                    }
+                }
                 heartbeat.addPositions(position);
             }
         }

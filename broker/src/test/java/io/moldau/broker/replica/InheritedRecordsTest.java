@@ -19,6 +19,7 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
+import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
@@ -137,7 +138,7 @@ class InheritedRecordsTest {
     private void assertReports(int lastEpoch, long endOffset) {
         var heartbeat = BrokerHeartbeatRequest.newBuilder();
         leaderless.addTo(heartbeat);
-        assertThat(heartbeat.getPositionsList()).singleElement().satisfies(it -> {
+        assertThat(heartbeat.getPositionsList()).last().satisfies(it -> {
             assertThat(it.getLastEpoch()).isEqualTo(lastEpoch);
             assertThat(it.getEndOffset()).isEqualTo(endOffset);
         });
@@ -148,6 +149,12 @@ class InheritedRecordsTest {
         commitInEpoch4();
         restart(storage::killProcess);
         assertReports(4, 2);
+        log().open();
+        var heartbeat = BrokerHeartbeatRequest.newBuilder();
+        leaderless.addTo(heartbeat);
+        assertThat(heartbeat.getPositionsList())
+                .extracting(ReplicaPosition::getLastEpoch)
+                .containsExactly(2, 4);
     }
 
     @Test

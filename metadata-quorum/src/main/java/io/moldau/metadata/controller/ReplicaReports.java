@@ -40,13 +40,24 @@ public final class ReplicaReports {
             senders.put(brokerId, sender);
             senders.keySet().removeIf(id -> image.cluster().broker(id) == null);
         }
+        ReplicaPosition previous = null;
         for (ReplicaPosition it : heartbeat.getPositionsList()) {
+            ReplicaPosition ofRecords = previous != null
+                            && previous.getPartitionId() == it.getPartitionId()
+                            && previous.getTopicId().equals(it.getTopicId())
+                    ? previous
+                    : it;
+            previous = it;
             sender.reports()
                     .merge(
                             new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()),
                             new Report(
                                     it.getLeaderEpoch(),
-                                    new LogPosition(it.getLastEpoch(), it.getEndOffset(), it.getHighWatermark())),
+                                    new LogPosition(
+                                            it.getLastEpoch(),
+                                            it.getEndOffset(),
+                                            it.getHighWatermark(),
+                                            ofRecords.getLastEpoch())),
                             (known, next) -> next.leaderEpoch() < known.leaderEpoch() ? known : next);
         }
         sender.reports().entrySet().removeIf(entry -> {

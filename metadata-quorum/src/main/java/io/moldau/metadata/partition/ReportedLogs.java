@@ -3,6 +3,7 @@ package io.moldau.metadata.partition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,21 @@ public record ReportedLogs(
 
     /// No replica will report.
     public static final ReportedLogs UNAVAILABLE = new ReportedLogs(Map.of(), Set.of(), true, false);
+
+    /// An epoch without records only shows that the records before it may be committed. So the longest log that has
+    /// those too is ranked by that epoch, and is not truncated for a leader that lacked its other records.
+    public ReportedLogs {
+        var ranked = new TreeMap<>(positions);
+        for (LogPosition prefix : positions.values()) {
+            new TreeMap<>(positions)
+                    .entrySet().stream()
+                            .filter(it -> it.getValue().extendsPastEmptyEpochOf(prefix))
+                            .reduce((best, next) -> next.getValue().isLongerThan(best.getValue()) ? next : best)
+                            .ifPresent(best ->
+                                    ranked.computeIfPresent(best.getKey(), (_, log) -> log.withEpochOf(prefix)));
+        }
+        positions = ranked;
+    }
 
     /// Whether another replica's log proves that this one, which counts as complete, has lost records.
     ///
