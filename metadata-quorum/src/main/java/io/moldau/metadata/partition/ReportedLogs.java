@@ -23,21 +23,6 @@ public record ReportedLogs(
     /// No replica will report.
     public static final ReportedLogs UNAVAILABLE = new ReportedLogs(Map.of(), Set.of(), true, false);
 
-    /// An epoch without records only shows that the records before it may be committed. So the longest log that has
-    /// those too is ranked by that epoch, and is not truncated for a leader that lacked its other records.
-    public ReportedLogs {
-        var ranked = new TreeMap<>(positions);
-        for (LogPosition prefix : positions.values()) {
-            new TreeMap<>(positions)
-                    .entrySet().stream()
-                            .filter(it -> it.getValue().extendsPastEmptyEpochOf(prefix))
-                            .reduce((best, next) -> next.getValue().isLongerThan(best.getValue()) ? next : best)
-                            .ifPresent(best ->
-                                    ranked.computeIfPresent(best.getKey(), (_, log) -> log.withEpochOf(prefix)));
-        }
-        positions = ranked;
-    }
-
     /// Whether another replica's log proves that this one, which counts as complete, has lost records.
     ///
     /// @param ledEpoch the leader epoch in which the replica was the last leader, -1 if it was not
@@ -75,8 +60,9 @@ public record ReportedLogs(
         } else {
             candidate = includesOlderRelease ? lastKnownLeader : PartitionRegistration.NO_LEADER;
         }
-        LogPosition own = positions.get(candidate);
-        return own != null && positions.values().stream().anyMatch(other -> other.isLongerThan(own))
+        Map<Integer, LogPosition> ranked = ranked();
+        LogPosition own = ranked.get(candidate);
+        return own != null && ranked.values().stream().anyMatch(other -> other.isLongerThan(own))
                 ? PartitionRegistration.NO_LEADER
                 : candidate;
     }
@@ -86,14 +72,33 @@ public record ReportedLogs(
     ///
     /// @return a broker id or [PartitionRegistration#NO_LEADER]
     int longest(List<Integer> replicas, IntPredicate mayLead) {
+        Map<Integer, LogPosition> ranked = ranked();
         int best = PartitionRegistration.NO_LEADER;
         for (int id : replicas) {
             if (mayLead.test(id)
-                    && (best == PartitionRegistration.NO_LEADER || outranks(positions.get(id), positions.get(best)))) {
+                    && (best == PartitionRegistration.NO_LEADER || outranks(ranked.get(id), ranked.get(best)))) {
                 best = id;
             }
         }
         return best;
+    }
+
+    /// An epoch without records only shows that the records before it may be committed. So the longest log that has
+    /// those too is ranked by that epoch, and is not truncated for a leader that lacked its other records. That does
+    /// not apply if any log continues in that epoch: its records may have been acknowledged.
+    private Map<Integer, LogPosition> ranked() {
+        var reported = new TreeMap<>(positions);
+        var ranked = new TreeMap<>(reported);
+        for (LogPosition prefix : reported.values()) {
+            if (reported.values().stream().anyMatch(it -> it.lastEpoch() == prefix.lastEpoch() && it.endOffset() > prefix.endOffset())) {
+                continue;
+            }
+            reported.entrySet().stream()
+                    .filter(it -> it.getValue().extendsPastEmptyEpochOf(prefix))
+                    .reduce((best, next) -> next.getValue().isLongerThan(best.getValue()) ? next : best)
+                    .ifPresent(best -> ranked.computeIfPresent(best.getKey(), (_, log) -> log.withEpochOf(prefix)));
+        }
+        return ranked;
     }
 
     private static boolean outranks(@Nullable LogPosition log, @Nullable LogPosition other) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +32,23 @@ class EmptyEpochElectionTest {
         int leader = new ReportedLogs(positions, Set.of(), false, false).bestKnown(List.of(1, 2, 3), 2, _ -> true);
 
         assertThat(leader).isEqualTo(elected);
+    }
+
+    @Test
+    void anUncommittedTailDoesNotOutrankRecordsOfThatEpochWhoseHighWatermarkWasLost() {
+        var positions =
+                Map.of(1, new LogPosition(4, 10, 10, 2), 2, new LogPosition(2, 20, 5), 3, new LogPosition(4, 11, 5));
+
+        int leader = new ReportedLogs(positions, Set.of(), false, false).bestKnown(List.of(1, 2, 3), 2, _ -> true);
+
+        assertThat(leader).isEqualTo(3);
+    }
+
+    @Test
+    void anUncommittedTailDoesNotProveThatTheLastLeaderLostRecords() {
+        var positions = Map.of(1, new LogPosition(4, 10, 10, 2), 2, new LogPosition(2, 11, 10));
+
+        assertThat(new ReportedLogs(positions, Set.of(), false, false).provesLoss(1, 4))
+                .isFalse();
     }
 }
