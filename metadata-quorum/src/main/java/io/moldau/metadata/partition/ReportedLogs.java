@@ -83,14 +83,15 @@ public record ReportedLogs(
         return best;
     }
 
-    /// An epoch without records only shows that the records before it may be committed. So the longest log that has
-    /// those too is ranked by that epoch, and is not truncated for a leader that lacked its other records. That does
-    /// not apply if any log continues in that epoch: its records may have been acknowledged.
+    /// An epoch without records only shows that the records before it may be committed. So the longest log that
+    /// has those too is ranked by that epoch, and is not truncated for a leader that lacked its other records. That
+    /// does not apply if any log continues in that epoch: its records may have been acknowledged.
     private Map<Integer, LogPosition> ranked() {
         var reported = new TreeMap<>(positions);
         var ranked = new TreeMap<>(reported);
         for (LogPosition prefix : reported.values()) {
-            if (reported.values().stream().anyMatch(it -> it.lastEpoch() == prefix.lastEpoch() && it.endOffset() > prefix.endOffset())) {
+            if (reported.values().stream()
+                    .anyMatch(it -> it.lastEpoch() == prefix.lastEpoch() && it.endOffset() > prefix.endOffset())) {
                 continue;
             }
             reported.entrySet().stream()
