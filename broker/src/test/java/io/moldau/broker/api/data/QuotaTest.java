@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +42,9 @@ class QuotaTest {
     private final MockTime time = new MockTime();
     private DataNode node;
     private RawClient client;
+
+    /// A second throttle begins no earlier than this. The clock goes on until the response that reports it arrives.
+    private long lastReleaseNanos = Long.MAX_VALUE;
 
     /// A pause of the machine moves no quota window, and a request still takes some time.
     private record Ticking(MockTime time) implements Time {
@@ -123,10 +127,15 @@ class QuotaTest {
     /// Sends a request, which must not be served before the throttle time has passed on the node's clock.
     private <T> T servedAfter(int throttleMs, Supplier<T> request) {
         var response = CompletableFuture.supplyAsync(request);
-        time.advanceMillis(Math.max(0, throttleMs - 10));
-        assertThat(Await.within(Duration.ofMillis(throttleMs), response::isDone))
-                .as("served while throttled")
-                .isFalse();
+        long start = Math.min(lastReleaseNanos, time.nanoseconds());
+        long almostOver = start + TimeUnit.MILLISECONDS.toNanos(throttleMs - 10);
+        if (time.nanoseconds() < almostOver) {
+            time.advanceNanos(Math.max(0, almostOver - time.nanoseconds()));
+            assertThat(Await.within(Duration.ofMillis(throttleMs), response::isDone))
+                    .as("served while throttled")
+                    .isFalse();
+        }
+        lastReleaseNanos = time.nanoseconds();
         Await.until("the response", () -> {
             time.advanceMillis(10);
             return response.isDone();
