@@ -37,6 +37,8 @@ class CrowdIT {
     private static final Duration EACH = Duration.ofSeconds(LONG ? 20 : 2);
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int LOGIN_MS = 1_500;
+    private static final Duration BEFORE_DEFAULT_TIMEOUT = Duration.ofSeconds(25);
+    private static final int STRANGERS = 20;
 
     private static final List<String> SETTINGS = List.of(
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT",
@@ -71,15 +73,18 @@ class CrowdIT {
         var settings = new ArrayList<>(SETTINGS);
         settings.add("listeners=PLAINTEXT://127.0.0.1:" + plain + ",SASL://127.0.0.1:" + sasl);
         settings.add("moldau.login.timeout.ms=" + LOGIN_MS);
-        Map<String, Wait> ours;
         try (var node = NodeProcess.start(folder.resolve("moldau"), settings.toArray(String[]::new))) {
             produce(plain, Duration.ofSeconds(LONG ? 10 : 1));
             long before = descriptors(node);
-            ours = scenes(plain, sasl);
-            print("Moldau", ours);
-            assertThat(ours.get("strangers who drip"))
-                    .as("those who do not log in within %d ms are sent away", LOGIN_MS)
-                    .satisfies(wait -> assertThat(wait.refused()).isPositive());
+            print("Moldau", scenes(plain, sasl));
+            // A client notices the close only with its second write after it, which can be later than a scene ends.
+            try (var strangers = Crowd.dripping(new InetSocketAddress("127.0.0.1", sasl), STRANGERS)) {
+                Await.until(
+                        "unauthenticated connections to be closed after " + LOGIN_MS + " ms",
+                        BEFORE_DEFAULT_TIMEOUT,
+                        () -> strangers.refused() >= STRANGERS,
+                        () -> strangers.refused() + " closed");
+            }
             // Some belong to the node's own work and come and go.
             Await.until(
                     "the descriptors of the others to be closed", SOON, () -> descriptors(node) < before + 50, () -> {
