@@ -183,10 +183,14 @@ final class SegmentIndexer {
             rebuild = fitOf(new SparseIndex.Entry(indexes.times.lastKey(), indexes.times.lastValue()), scratch)
                     == Fit.OTHER;
         }
-        if (!rebuild && offset != Long.MAX_VALUE) {
-            // A torn write leaves zeros, which pass for a first entry and would outlast the entries that are in doubt.
-            var zero = indexes.times.floorEntry(0);
-            rebuild = zero != null && fitOf(zero, scratch) == Fit.OTHER;
+        // A torn write or a failed fsync leaves zeros, which pass for a first entry. After a failed fsync they appear
+        // only once the page cache is gone, so possibly in a segment that needs no recovery.
+        if (!rebuild && indexes.times.beginsWithZeros()) {
+            rebuild = fitOf(new SparseIndex.Entry(0, 0), scratch) == Fit.OTHER;
+        }
+        if (!rebuild && indexes.offsets.beginsWithZeros()) {
+            var header = segment.headers(scratch);
+            rebuild = header.moveTo(0, segment.sizeInBytes()) && header.lastOffset() != baseOffset;
         }
         if (!rebuild && indexes.offsets.count() == 0 && segment.sizeInBytes() > REBUILD_ABOVE) {
             // Right, and slow for as long as the segment lives.

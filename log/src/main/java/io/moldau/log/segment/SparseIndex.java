@@ -58,6 +58,7 @@ final class SparseIndex {
     private volatile boolean unforced = true;
     private long lastKey = -1;
     private int lastValue;
+    private boolean beginsWithZeros;
 
     /// Entries of the file from `first` to `end`, exclusive, as they were while the index had those in memory.
     private record Block(Entries of, int first, int end, ByteBuffer bytes) {}
@@ -102,6 +103,7 @@ final class SparseIndex {
             if (nextKey <= key || nextValue <= value || nextValue > maxValue) {
                 return false;
             }
+            beginsWithZeros |= nextKey == 0 && nextValue == 0;
             key = nextKey;
             value = nextValue;
         }
@@ -111,6 +113,11 @@ final class SparseIndex {
         lastValue = Math.max(value, 0);
         count = size;
         return true;
+    }
+
+    /// Whether the first entry that [#load] found is all zeros: the only place where they are in order.
+    boolean beginsWithZeros() {
+        return beginsWithZeros;
     }
 
     /// How many entries the file has, -1 if it is missing or cannot be right.
@@ -138,6 +145,7 @@ final class SparseIndex {
     /// Forgets every entry; the file is emptied by the next [#write].
     void reset() {
         entries = Entries.NONE;
+        beginsWithZeros = false;
         written = 0;
         lastKey = -1;
         lastValue = 0;

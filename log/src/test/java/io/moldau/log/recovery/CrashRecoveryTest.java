@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @StagesFaults
@@ -164,6 +165,28 @@ class CrashRecoveryTest {
         fixture.reopen().flush();
 
         assertThat(ByteBuffer.wrap(storage.readAll(index)).getLong()).isPositive();
+    }
+
+    /// Pages that a failed fsync dropped read as written until the machine restarts, so recovery can have accepted
+    /// them.
+    @ParameterizedTest
+    @CsvSource({"index, 8", "timeindex, 12"})
+    void zerosInTheIndexOfARecoveredSegmentAreNoEntry(String suffix, int entryBytes) throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int i = 0; i < 300; i++) {
+            time.advanceMillis(10);
+            fixture.append(fixture.batch(3));
+        }
+        fixture.dirs().close();
+        Path index = DIRECTORY.resolve("topic-0/00000000000000000000." + suffix);
+        byte[] written = storage.readAll(index);
+        byte[] dropped = written.clone();
+        Arrays.fill(dropped, 0, entryBytes, (byte) 0);
+        storage.overwrite(index, dropped);
+
+        fixture.reopen().open();
+
+        assertThat(storage.readAll(index)).startsWith(Arrays.copyOf(written, entryBytes));
     }
 
     @Test
