@@ -319,6 +319,27 @@ final class LogContent {
         }
     }
 
+    /// See [PartitionLog#preloadEpochs].
+    void preloadEpochs() {
+        lock();
+        try {
+            var digest = opening.digest();
+            long end = state.view().logEndOffset();
+            if (!state.open()
+                    && viewKnown
+                    && digest != null
+                    && end > 0
+                    && epochs.known().isEmpty()) {
+                epochs.preload(digest, end);
+            }
+        } catch (IOException e) {
+            // Loading the log rebuilds the file, or finds that the disk has failed.
+            LOG.warn("Could not read the epoch checkpoint partition={} reason={}", partition(), e.toString());
+        } finally {
+            unlock();
+        }
+    }
+
     /// See [PartitionLog#saveLedEpoch].
     void saveLedEpoch(int epoch) {
         lock();

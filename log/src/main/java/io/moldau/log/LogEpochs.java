@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.log.recovery.LogDigest;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ final class LogEpochs {
 
     private final LogHome home;
     private volatile LeaderEpochHistory history = LeaderEpochHistory.EMPTY;
+    private volatile @Nullable LeaderEpochHistory preloaded;
     /// An epoch without records whose leader began with the records that this log has now. It stays in the file
     /// until they change, also when the history drops it at a start or for another leader.
     private volatile LeaderEpochHistory.@Nullable Entry led;
@@ -61,12 +63,26 @@ final class LogEpochs {
         pending = epoch;
     }
 
+    /// Takes the history of a cleanly closed log from its file, if that still matches the log.
+    void preload(LogDigest digest, long logEndOffset) throws IOException {
+        LeaderEpochCheckpoint.parse(home.read(home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME)))
+                .filter(inFile -> digest.matches(inFile, logEndOffset))
+                .ifPresent(inFile -> preloaded = inFile);
+    }
+
+    /// Empty before the files are opened, unless [#preload] succeeded.
+    LeaderEpochHistory known() {
+        var early = preloaded;
+        return early == null ? history : early;
+    }
+
     /// The files were opened.
     ///
     /// @param ledEpoch -1 if there is none
     /// @param differs whether the file says something else
     void loaded(LeaderEpochHistory loaded, int ledEpoch, boolean differs, long logEndOffset) {
         history = loaded;
+        preloaded = null;
         led = ledEpoch < 0 ? null : new LeaderEpochHistory.Entry(ledEpoch, logEndOffset);
         changed = differs;
         if (pending >= 0) {

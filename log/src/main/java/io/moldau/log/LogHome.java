@@ -328,6 +328,10 @@ final class LogHome {
         flush.written(file);
     }
 
+    byte[] read(Path file) throws IOException {
+        return storage.readAll(file);
+    }
+
     void delete(Path file) throws IOException {
         letGoOf(file);
         storage.delete(file);

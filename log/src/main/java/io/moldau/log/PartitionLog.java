@@ -423,10 +423,19 @@ public final class PartitionLog implements ScrubbedLog {
         return Math.max(view().latestEpoch(), epochs.ledEpoch());
     }
 
-    /// Empty if there is no record or the files have not been opened; it does not open them.
+    /// Reads the epoch checkpoint of a log that is not loaded, for [#recordEpochs]. Loads nothing else.
+    public void preloadEpochs() {
+        content.preloadEpochs();
+    }
+
+    /// The epochs that have records. Reads no file, and so is empty until the log is loaded or [#preloadEpochs] ran.
+    public LeaderEpochHistory recordEpochs() {
+        return epochs.known().truncateFromEnd(content.state().view().logEndOffset());
+    }
+
+    /// The latest of [#recordEpochs].
     public OptionalInt lastRecordEpoch() {
-        var state = content.state();
-        int epoch = state.open() ? epochs.history().epochForOffset(state.view().logEndOffset() - 1) : -1;
+        int epoch = recordEpochs().latestEpoch();
         return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
     }
 

@@ -6,6 +6,7 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
+import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.image.LocalReplicaChanges;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -13,8 +14,10 @@ import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.image.publisher.MetadataPublisher;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.ReplicaPosition;
+import io.moldau.metadata.partition.LogPosition;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// This broker's replicas of partitions without a leader. Their log ends go to the controller with the heartbeats, so
 /// that it can elect the longest log where no replica is known to be complete; until it does, the hazard is raised.
 ///
-/// Receives metadata on the loader's thread, after the replicas have. Thread-safe, and reads no disk.
+/// Receives metadata on the loader's thread, after the replicas have. Thread-safe; a heartbeat reads no disk.
 public final class LeaderlessReplicas implements MetadataPublisher {
 
     /// About 400 kB of a heartbeat. More replicas take turns.
@@ -55,11 +58,25 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     }
 
     @Override
-    public synchronized void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
+    public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         LocalReplicaChanges changes = delta.topicsDelta().localChanges(partitions.localId());
         if (changes.isEmpty() && delta.clusterDelta().isEmpty()) {
             return;
         }
+        // Outside the lock, which heartbeats need.
+        changes.followers().forEach((id, partition) -> {
+            if (lacksCompleteReplica(partition) && logs.get(id.topicPartition()) instanceof PartitionLog log) {
+                log.preloadEpochs();
+            }
+        });
+        update(changes, newImage);
+    }
+
+    private static boolean lacksCompleteReplica(PartitionRegistration partition) {
+        return partition.isr().isEmpty() && partition.elr().isEmpty();
+    }
+
+    private synchronized void update(LocalReplicaChanges changes, MetadataImage newImage) {
         boolean changed = false;
         for (TopicIdPartition id : changes.deleted()) {
             leaderless.remove(id);
@@ -93,14 +110,29 @@ public final class LeaderlessReplicas implements MetadataPublisher {
             ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
             if (position != null) {
                 if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
-                    int recordEpoch = log.lastRecordEpoch().orElse(position.getLastEpoch());
-                    if (recordEpoch < position.getLastEpoch()) {
-                        heartbeat.addPositions(position.toBuilder().setLastEpoch(recordEpoch));
-                    }
+                    heartbeat.addAllPositions(recordEpochs(position, log.recordEpochs()));
                 }
                 heartbeat.addPositions(position);
             }
         }
+    }
+
+    /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that
+    /// adds nothing to the position.
+    private static List<ReplicaPosition> recordEpochs(ReplicaPosition position, LeaderEpochHistory history) {
+        var ends = new ArrayList<ReplicaPosition>();
+        long end = position.getEndOffset();
+        for (var entry : history.entries().reversed()) {
+            ends.addFirst(position.toBuilder()
+                    .setLastEpoch(entry.epoch())
+                    .setEndOffset(end)
+                    .build());
+            end = entry.startOffset();
+            if (end <= position.getHighWatermark() || ends.size() == LogPosition.MAX_RECORD_EPOCHS) {
+                break;
+            }
+        }
+        return position.getLastEpoch() < 0 || ends.equals(List.of(position)) ? List.of() : ends;
     }
 
     /// Null if the log may still change, or cannot be read and may be longer than the others.
@@ -130,8 +162,7 @@ public final class LeaderlessReplicas implements MetadataPublisher {
 
     private void updateHazard(MetadataImage image) {
         List<Map.Entry<TopicIdPartition, PartitionRegistration>> waiting = leaderless.entrySet().stream()
-                .filter(it ->
-                        it.getValue().isr().isEmpty() && it.getValue().elr().isEmpty())
+                .filter(it -> lacksCompleteReplica(it.getValue()))
                 .toList();
         // A restore completes every replica from the store, and then elects the leaders itself.
         if (waiting.isEmpty() || image.backups().isRestoring()) {

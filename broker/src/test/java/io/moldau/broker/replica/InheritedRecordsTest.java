@@ -19,7 +19,6 @@ import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
 import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
-import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecord;
@@ -30,6 +29,7 @@ import io.moldau.testing.MockTime;
 import io.moldau.wire.protocol.HeapRecords;
 import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -144,17 +144,47 @@ class InheritedRecordsTest {
         });
     }
 
+    /// Each entry as `epoch:end offset`.
+    private List<String> entries() {
+        var heartbeat = BrokerHeartbeatRequest.newBuilder();
+        leaderless.addTo(heartbeat);
+        return heartbeat.getPositionsList().stream()
+                .map(it -> it.getLastEpoch() + ":" + it.getEndOffset())
+                .toList();
+    }
+
+    @Test
+    void theEpochOfTheRecordsIsReportedAfterACleanStop() throws IOException {
+        commitInEpoch4();
+        restart(logs::close);
+        assertThat(entries()).containsExactly("2:2", "4:2");
+    }
+
+    @Test
+    void anEpochCheckpointThatContradictsTheLogIsNotReported() throws IOException {
+        commitInEpoch4();
+        stop();
+        storage.overwrite(
+                Path.of("/data/t-0/leader-epoch-checkpoint"), "0\n2\n1 0\n4 2\n".getBytes(StandardCharsets.US_ASCII));
+        start();
+        change(9, PartitionRegistration.NO_LEADER, List.of());
+        assertThat(entries()).containsExactly("4:2");
+    }
+
+    @Test
+    void theEpochsThatEndAboveTheHighWatermarkAreReported() {
+        append(3);
+        append(5);
+        change(6, PartitionRegistration.NO_LEADER, List.of());
+        assertThat(entries()).containsExactly("2:2", "3:3", "5:4", "5:4");
+    }
+
     @Test
     void theEpochIsReportedAfterAKill() throws IOException {
         commitInEpoch4();
         restart(storage::killProcess);
         assertReports(4, 2);
-        log().open();
-        var heartbeat = BrokerHeartbeatRequest.newBuilder();
-        leaderless.addTo(heartbeat);
-        assertThat(heartbeat.getPositionsList())
-                .extracting(ReplicaPosition::getLastEpoch)
-                .containsExactly(2, 4);
+        assertThat(entries()).containsExactly("2:2", "4:2");
     }
 
     @Test

@@ -80,6 +80,11 @@ public record LogDigest(
         return sum;
     }
 
+    /// Whether the history is the one of which this digest was taken, up to the offset at which the log ended.
+    public boolean matches(LeaderEpochHistory history, long logEndOffset) {
+        return epochs == of(history.truncateFromEnd(logEndOffset).truncateFromStart(logStartOffset));
+    }
+
     static long of(LeaderEpochHistory history) {
         long digest = 0;
         for (var entry : history.entries()) {

@@ -590,10 +590,7 @@ public final class LogLoader {
     /// when it was written.
     private boolean epochsAreRight(LeaderEpochHistory inFile) throws IOException {
         var digest = known.digest();
-        if (digest != null
-                && digest.epochs()
-                        == LogDigest.of(
-                                inFile.truncateFromEnd(known.soundUpTo()).truncateFromStart(digest.logStartOffset()))) {
+        if (digest != null && digest.matches(inFile, known.soundUpTo())) {
             return true;
         }
         // Nothing is known, or the file may have been written after the log's start moved.

@@ -9,8 +9,10 @@ import io.moldau.metadata.partition.LogPosition;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.ReportedLogs;
 import io.moldau.metadata.record.MetadataRecords;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 
 /// Where the logs of partitions without a leader end, as brokers report in their heartbeats. Kept only in the memory
@@ -40,25 +42,19 @@ public final class ReplicaReports {
             senders.put(brokerId, sender);
             senders.keySet().removeIf(id -> image.cluster().broker(id) == null);
         }
-        ReplicaPosition previous = null;
+        var recordEpochs = new HashMap<Key, List<LogPosition.EpochEnd>>();
         for (ReplicaPosition it : heartbeat.getPositionsList()) {
-            ReplicaPosition ofRecords = previous != null
-                            && previous.getPartitionId() == it.getPartitionId()
-                            && previous.getTopicId().equals(it.getTopicId())
-                    ? previous
-                    : it;
-            previous = it;
+            var key = new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId());
+            List<LogPosition.EpochEnd> earlier = recordEpochs.computeIfAbsent(key, _ -> new ArrayList<>(2));
+            var position = new LogPosition(it.getLastEpoch(), it.getEndOffset(), it.getHighWatermark(), earlier);
             sender.reports()
                     .merge(
-                            new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId()),
-                            new Report(
-                                    it.getLeaderEpoch(),
-                                    new LogPosition(
-                                            it.getLastEpoch(),
-                                            it.getEndOffset(),
-                                            it.getHighWatermark(),
-                                            ofRecords.getLastEpoch())),
+                            key,
+                            new Report(it.getLeaderEpoch(), position),
                             (known, next) -> next.leaderEpoch() < known.leaderEpoch() ? known : next);
+            if (earlier.size() < LogPosition.MAX_RECORD_EPOCHS) {
+                earlier.add(new LogPosition.EpochEnd(it.getLastEpoch(), it.getEndOffset()));
+            }
         }
         sender.reports().entrySet().removeIf(entry -> {
             PartitionRegistration partition = image.topics()

@@ -1,35 +1,58 @@
 package io.moldau.metadata.partition;
 
+import java.util.List;
+
 /// Where a replica's log ends, as its broker reported while the partition had no leader.
 ///
 /// @param lastEpoch the latest leader epoch in the log, or a later one whose leader began with the same
 ///     records; -1 if it has none
 /// @param endOffset the next offset to be written
 /// @param highWatermark up to where the replica knows that records are committed; may be out of date
-/// @param recordEpoch of the last record; `lastEpoch` if that is unknown
-public record LogPosition(int lastEpoch, long endOffset, long highWatermark, int recordEpoch) {
+/// @param recordEpochs the last epochs that have records, oldest first and never empty. `lastEpoch` stands in for
+///     them if they are unknown
+public record LogPosition(int lastEpoch, long endOffset, long highWatermark, List<EpochEnd> recordEpochs) {
 
     /// A replica that has never had a record, or has lost all of them.
     public static final LogPosition EMPTY = new LogPosition(-1, 0, 0);
 
+    /// How many epochs with records a report has at most.
+    public static final int MAX_RECORD_EPOCHS = 16;
+
+    /// @param endOffset the offset after the epoch's last record in this log
+    public record EpochEnd(int epoch, long endOffset) {}
+
+    public LogPosition {
+        recordEpochs = recordEpochs.isEmpty() ? List.of(new EpochEnd(lastEpoch, endOffset)) : List.copyOf(recordEpochs);
+    }
+
     public LogPosition(int lastEpoch, long endOffset, long highWatermark) {
-        this(lastEpoch, endOffset, highWatermark, lastEpoch);
+        this(lastEpoch, endOffset, highWatermark, List.of());
     }
 
-    /// Whether this log has more records than one whose last epoch has none, and has all that it can have committed.
-    boolean extendsPastEmptyEpochOf(LogPosition other) {
-        return other.recordEpoch < other.lastEpoch
-                && endOffset > other.endOffset
-                && (recordEpoch == other.recordEpoch
-                        || (recordEpoch > other.recordEpoch && highWatermark >= other.endOffset));
+    /// The epoch of the last record.
+    int recordEpoch() {
+        return recordEpochs.getLast().epoch();
     }
 
-    LogPosition withEpochOf(LogPosition other) {
-        return new LogPosition(Math.max(lastEpoch, other.lastEpoch), endOffset, highWatermark, recordEpoch);
+    /// Whether this log has every record of the other. Two logs with a record of the same epoch at the same offset
+    /// are equal up to there.
+    boolean includes(LogPosition other) {
+        int epoch = other.recordEpoch();
+        if (other.endOffset == 0 || recordEpochs.stream().anyMatch(it -> reaches(it, epoch, other.endOffset))) {
+            return true;
+        }
+        // Epochs that end in the committed part are not reported, and a later leader began with all of that part.
+        return recordEpochs.getFirst().epoch() > epoch
+                && highWatermark >= other.endOffset
+                && endOffset > other.endOffset;
+    }
+
+    private static boolean reaches(EpochEnd end, int epoch, long offset) {
+        return end.epoch() == epoch && end.endOffset() >= offset;
     }
 
     /// A later leader epoch wins, then the higher end offset. A log that retention has emptied may have no epoch; all
-    /// below its end was committed, so the end offset alone decides.
+    /// below its end was committed, so the end offset alone decides. That makes it no order of more than two logs.
     public boolean isLongerThan(LogPosition other) {
         return (lastEpoch < 0 || other.lastEpoch < 0 || lastEpoch == other.lastEpoch)
                 ? endOffset > other.endOffset

@@ -16,7 +16,8 @@ import java.util.function.IntPredicate;
 /// reassignment whose remaining replicas are all in sync, keeps the eligible leaders and elects a leader.
 ///
 /// The leader epoch rises with a new leader, when the leader has to begin anew and when a replica is taken away, so
-/// that this one's fetches are refused. A change of the ISR raises the partition epoch only.
+/// that this one's fetches are refused. It also rises when a partition without a leader loses its last complete
+/// replica. Any other change of the ISR raises the partition epoch only.
 public final class PartitionChange {
 
     private final PartitionRegistration partition;
@@ -166,7 +167,9 @@ public final class PartitionChange {
 
     private LeaderElector.Choice choose() {
         int best = PartitionRegistration.NO_LEADER;
-        if (isr.isEmpty() && elr.isEmpty()) {
+        if (isr.isEmpty()
+                && elr.isEmpty()
+                && (!needsNewReports() || reported.positions().isEmpty())) {
             best = replicas.size() == 1
                     ? replicas.getFirst()
                     : reported.bestKnown(replicas, lastKnownLeader(), this::mayLead);
@@ -187,6 +190,16 @@ public final class PartitionChange {
         return choice.unclean() && choice.leader() != best
                 ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)
                 : choice;
+    }
+
+    /// Brokers read the epochs of logs that are not loaded only once no replica counts as complete. A new leader epoch
+    /// discards the reports that they sent before.
+    private boolean needsNewReports() {
+        return !partition.hasLeader()
+                && replicas.size() > 1
+                && isr.isEmpty()
+                && elr.isEmpty()
+                && !(partition.isr().isEmpty() && partition.elr().isEmpty());
     }
 
     private boolean mayLead(int brokerId) {
@@ -247,6 +260,7 @@ public final class PartitionChange {
         boolean newTerm = choice.leader() != partition.leader()
                 || (newEpoch && choice.leader() != PartitionRegistration.NO_LEADER)
                 || choice.unclean()
+                || needsNewReports()
                 || !replicas.containsAll(partition.replicas());
         boolean newDirectory =
                 replicas.contains(assigned) && !partition.directory(assigned).equals(assignedDirectory);

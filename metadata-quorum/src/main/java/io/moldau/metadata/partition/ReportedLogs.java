@@ -3,9 +3,7 @@ package io.moldau.metadata.partition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 
 /// What the replicas of one partition without a leader have reported about their logs, and what follows from it.
 ///
@@ -54,17 +52,13 @@ public record ReportedLogs(
     ///
     /// @return a broker id or [PartitionRegistration#NO_LEADER]
     int bestKnown(List<Integer> replicas, int lastKnownLeader, IntPredicate mayLead) {
-        int candidate;
         if (positions.keySet().containsAll(replicas)) {
-            candidate = longest(replicas, mayLead);
-        } else {
-            candidate = includesOlderRelease ? lastKnownLeader : PartitionRegistration.NO_LEADER;
+            Set<Integer> best = LogRanking.best(positions, _ -> true);
+            return first(replicas, id -> best.contains(id) && mayLead.test(id));
         }
-        Map<Integer, LogPosition> ranked = ranked();
-        LogPosition own = ranked.get(candidate);
-        return own != null && ranked.values().stream().anyMatch(other -> other.isLongerThan(own))
-                ? PartitionRegistration.NO_LEADER
-                : candidate;
+        LogPosition own = positions.get(lastKnownLeader);
+        boolean isShort = own != null && positions.values().stream().anyMatch(other -> other.isLongerThan(own));
+        return includesOlderRelease && !isShort ? lastKnownLeader : PartitionRegistration.NO_LEADER;
     }
 
     /// The longest log among the replicas that may lead, the preferred one among equals. A replica that has not
@@ -72,40 +66,14 @@ public record ReportedLogs(
     ///
     /// @return a broker id or [PartitionRegistration#NO_LEADER]
     int longest(List<Integer> replicas, IntPredicate mayLead) {
-        Map<Integer, LogPosition> ranked = ranked();
-        int best = PartitionRegistration.NO_LEADER;
-        for (int id : replicas) {
-            if (mayLead.test(id)
-                    && (best == PartitionRegistration.NO_LEADER || outranks(ranked.get(id), ranked.get(best)))) {
-                best = id;
-            }
-        }
-        return best;
+        Set<Integer> best = LogRanking.best(positions, id -> replicas.contains(id) && mayLead.test(id));
+        int reported = first(replicas, best::contains);
+        int unreported = first(replicas, id -> mayLead.test(id) && !positions.containsKey(id));
+        boolean hasRecords = positions.getOrDefault(reported, LogPosition.EMPTY).endOffset() > 0;
+        return hasRecords || unreported == PartitionRegistration.NO_LEADER ? reported : unreported;
     }
 
-    /// An epoch without records only shows that the records before it may be committed. So the longest log that
-    /// has those too is ranked by that epoch, and is not truncated for a leader that lacked its other records. That
-    /// does not apply if any log continues in that epoch: its records may have been acknowledged.
-    private Map<Integer, LogPosition> ranked() {
-        var reported = new TreeMap<>(positions);
-        var ranked = new TreeMap<>(reported);
-        for (LogPosition prefix : reported.values()) {
-            if (reported.values().stream()
-                    .anyMatch(it -> it.lastEpoch() == prefix.lastEpoch() && it.endOffset() > prefix.endOffset())) {
-                continue;
-            }
-            reported.entrySet().stream()
-                    .filter(it -> it.getValue().extendsPastEmptyEpochOf(prefix))
-                    .reduce((best, next) -> next.getValue().isLongerThan(best.getValue()) ? next : best)
-                    .ifPresent(best -> ranked.computeIfPresent(best.getKey(), (_, log) -> log.withEpochOf(prefix)));
-        }
-        return ranked;
-    }
-
-    private static boolean outranks(@Nullable LogPosition log, @Nullable LogPosition other) {
-        if (log == null) {
-            return other != null && other.endOffset() == 0;
-        }
-        return other == null ? log.endOffset() > 0 : log.isLongerThan(other);
+    private static int first(List<Integer> replicas, IntPredicate test) {
+        return replicas.stream().filter(test::test).findFirst().orElse(PartitionRegistration.NO_LEADER);
     }
 }

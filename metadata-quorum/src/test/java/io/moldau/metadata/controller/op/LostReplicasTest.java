@@ -14,12 +14,15 @@ import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.message.RegisterBrokerRequest;
 import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.message.RunEvidence;
+import io.moldau.metadata.partition.LogPosition.EpochEnd;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionRecord;
 import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +35,12 @@ class LostReplicasTest {
     private final BrokerProcesses processes = new BrokerProcesses();
     private final BrokerHeartbeats sessions = new BrokerHeartbeats(1L << 40);
     private BrokerHeartbeat heartbeat = new BrokerHeartbeat(SETTINGS);
+    private final Map<Integer, List<EpochEnd>> logs = new HashMap<>();
     private MetadataImage image = TestImages.withBrokers(3);
 
     private void allGoDown(boolean eligibleLeaders) {
         heartbeat = new BrokerHeartbeat(SETTINGS);
+        logs.clear();
         image = eligibleLeaders ? TestImages.withEligibleLeaders(TestImages.withBrokers(3)) : TestImages.withBrokers(3);
         var id = MetadataRecords.id(TOPIC);
         image = TestImages.apply(
@@ -78,6 +83,10 @@ class LostReplicasTest {
     }
 
     private void start(int broker, RunEvidence.Builder run, long endOffset) {
+        start(broker, run, new EpochEnd(0, endOffset));
+    }
+
+    private void start(int broker, RunEvidence.Builder run, EpochEnd... log) {
         image = TestImages.apply(
                 image,
                 new RegisterBroker(SETTINGS, processes)
@@ -86,17 +95,48 @@ class LostReplicasTest {
         long epoch = Objects.requireNonNull(image.cluster().broker(broker)).epoch();
         sessions.register(broker, epoch, 0, 0);
         sessions.touch(broker, epoch, 1_000, 0);
+        report(broker, log);
+    }
+
+    private void report(int broker, EpochEnd... log) {
+        logs.put(broker, List.of(log));
         var request = BrokerHeartbeatRequest.newBuilder()
                 .setBrokerId(broker)
-                .setBrokerEpoch(epoch)
-                .setReportsPositions(true)
-                .addPositions(ReplicaPosition.newBuilder()
-                        .setTopicId(MetadataRecords.id(TOPIC))
-                        .setLeaderEpoch(partition().leaderEpoch())
-                        .setEndOffset(endOffset)
-                        .setHighWatermark(endOffset));
+                .setBrokerEpoch(
+                        Objects.requireNonNull(image.cluster().broker(broker)).epoch())
+                .setReportsPositions(true);
+        for (EpochEnd entry : log) {
+            request.addPositions(ReplicaPosition.newBuilder()
+                    .setTopicId(MetadataRecords.id(TOPIC))
+                    .setLeaderEpoch(partition().leaderEpoch())
+                    .setLastEpoch(entry.epoch())
+                    .setEndOffset(entry.endOffset())
+                    .setHighWatermark(log[log.length - 1].endOffset()));
+        }
         image = TestImages.apply(
                 image, heartbeat.plan(image, request.build(), sessions).records());
+    }
+
+    /// As brokers do in every heartbeat.
+    private void repeatReports() {
+        Map.copyOf(logs).forEach((broker, log) -> report(broker, log.toArray(EpochEnd[]::new)));
+    }
+
+    /// Broker 1 was an unclean leader in epoch 4, and does not know that this epoch is empty until it reads its epochs.
+    @Test
+    void reportsFromBeforeTheLastCompleteReplicaWasLostElectNobody() {
+        for (boolean eligibleLeaders : List.of(true, false)) {
+            allGoDown(eligibleLeaders);
+            start(1, killed(1), new EpochEnd(4, 10));
+            start(2, killed(2), new EpochEnd(2, 50));
+            start(0, killed(0).setSameFiles(false), new EpochEnd(-1, 0));
+            report(2, new EpochEnd(2, 50));
+            assertThat(partition().hasLeader()).isFalse();
+
+            report(1, new EpochEnd(2, 10), new EpochEnd(4, 10));
+
+            assertThat(partition().leader()).isEqualTo(2);
+        }
     }
 
     @Test
@@ -134,6 +174,7 @@ class LostReplicasTest {
             allGoDown(eligibleLeaders);
             start(1, killed(1), 90);
             start(0, killed(0), 10);
+            repeatReports();
             assertThat(partition().hasLeader()).isFalse();
             start(2, killed(2), 50);
             assertThat(partition().leader()).isEqualTo(1);
