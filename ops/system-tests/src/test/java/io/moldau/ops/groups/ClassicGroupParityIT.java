@@ -20,7 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 @RunsIn(Part.PARITY)
 class ClassicGroupParityIT {
 
-    private static final int INITIAL_DELAY_MS = 1_500;
+    /// A timeout that a story waits for. It must not expire between two requests, also while all stories begin at once
+    /// on a node that has just started.
+    private static final int SHORT_MS = 5_000;
+
+    private static final int INITIAL_DELAY_MS = SHORT_MS * 3 / 2;
 
     private static final List<String> SETTINGS = List.of(
             "offsets.topic.num.partitions=3",
@@ -288,10 +292,10 @@ class ClassicGroupParityIT {
     }
 
     private static void whoDoesNotRejoinIsOut(GroupTalk it) {
-        var a = it.member("a").rebalance(1_000);
+        var a = it.member("a").rebalance(SHORT_MS);
         a.enter();
         a.sync();
-        var b = it.member("b").rebalance(1_000);
+        var b = it.member("b").rebalance(SHORT_MS);
         b.join();
         b.join();
         a.beat();
@@ -301,13 +305,13 @@ class ClassicGroupParityIT {
     }
 
     private static void whoIsSilentIsOut(GroupTalk it) {
-        var a = it.member("a").session(1_000);
+        var a = it.member("a").session(SHORT_MS);
         a.enter();
         a.sync();
         it.await("Empty");
         it.describe(5);
         a.beat();
-        var b = it.member("b").session(1_000);
+        var b = it.member("b").session(SHORT_MS);
         b.join();
         b.join();
         // Does not sync: it is out as well, and the group with it.
@@ -392,8 +396,8 @@ class ClassicGroupParityIT {
     }
 
     private static void whoDoesNotSyncIsOut(GroupTalk it) {
-        var a = it.member("a").rebalance(1_500);
-        var b = it.member("b").rebalance(1_500);
+        var a = it.member("a").rebalance(INITIAL_DELAY_MS);
+        var b = it.member("b").rebalance(INITIAL_DELAY_MS);
         a.enter();
         a.sync();
         b.startOrRegister();
@@ -410,10 +414,10 @@ class ClassicGroupParityIT {
     }
 
     private static void idsNobodyUsesExpire(GroupTalk it) {
-        var a = it.member("a").session(1_000);
+        var a = it.member("a").session(SHORT_MS);
         a.join();
         it.describe(5);
-        Await.pass(Duration.ofMillis(2_500));
+        Await.pass(Duration.ofMillis(SHORT_MS * 5 / 2));
         a.join();
         it.describe(5);
     }
@@ -569,11 +573,11 @@ class ClassicGroupParityIT {
     }
 
     private static void staticMemberIsSilent(GroupTalk it) {
-        var a = it.staticMember("a", "one").session(1_000);
+        var a = it.staticMember("a", "one").session(SHORT_MS);
         a.join();
         a.sync();
         // Its id is fenced when another comes, and unknown when it has been silent.
-        var again = it.staticMember("a again", "one").session(1_000);
+        var again = it.staticMember("a again", "one").session(SHORT_MS);
         again.join();
         a.beat();
         it.await("Empty");
