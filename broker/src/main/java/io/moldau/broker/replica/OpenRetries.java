@@ -25,10 +25,6 @@ final class OpenRetries {
         return partitions.add(partition);
     }
 
-    boolean contains(TopicPartition partition) {
-        return partitions.contains(partition);
-    }
-
     void remove(TopicPartition partition) {
         partitions.remove(partition);
     }

@@ -324,6 +324,10 @@ public final class PartitionRegistry implements AutoCloseable {
             return null;
         } catch (ApiException e) {
             // The others have nothing to do with it.
+            if (isRefused(id)) {
+                settle(id, new HostedPartition.Offline(String.valueOf(e.getMessage())));
+                return null;
+            }
             if (openRetries.failed(id.topicPartition())) {
                 LOG.error(
                         "A log cannot be used and will be retried topic={} partition={} reason={}",
@@ -334,6 +338,13 @@ public final class PartitionRegistry implements AutoCloseable {
             hosted.put(id.topicPartition(), new HostedPartition.Offline(String.valueOf(e.getMessage())));
             return null;
         }
+    }
+
+    /// A corrupt log is not read again while the process runs, so a retry cannot succeed.
+    private boolean isRefused(TopicIdPartition id) {
+        return logs.get(id.topicPartition()) instanceof PartitionLog log
+                && log.topicId().equals(id.topicId())
+                && log.refusal() != null;
     }
 
     private void settle(TopicIdPartition id, HostedPartition result) {

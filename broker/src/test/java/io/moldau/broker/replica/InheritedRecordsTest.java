@@ -2,38 +2,23 @@ package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.common.FaultHandler;
-import io.moldau.common.TopicPartition;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogMetrics;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.append.AppendOrigin;
-import io.moldau.log.dir.LogDirs;
-import io.moldau.log.dir.LogDirsConfig;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
-import io.moldau.metadata.image.MetadataDelta;
-import io.moldau.metadata.image.MetadataImage;
-import io.moldau.metadata.image.MetadataProvenance;
-import io.moldau.metadata.image.loader.LoaderManifest;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
 import io.moldau.metadata.partition.LeaderRecoveryState;
 import io.moldau.metadata.partition.PartitionRegistration;
-import io.moldau.metadata.record.MetadataRecord;
-import io.moldau.metadata.record.MetadataRecords;
-import io.moldau.metadata.record.TopicRecord;
 import io.moldau.testing.Await;
 import io.moldau.testing.MockTime;
 import io.moldau.wire.protocol.HeapRecords;
-import io.moldau.wire.record.BatchBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -44,70 +29,47 @@ import org.junit.jupiter.api.Test;
 /// 2 may have other records of epoch 3 at those offsets, so broker 1 must report epoch 4 to be elected before it.
 class InheritedRecordsTest {
 
-    private static final Uuid TOPIC = new Uuid(4, 4);
+    private static final Uuid TOPIC = LocalReplicas.TOPIC;
 
     private final MockTime time = new MockTime();
-    private final Random random = new Random(1);
-    private final SimulatedStorage storage = new SimulatedStorage(time, random);
-    private final FaultHandler.Recording faults = new FaultHandler.Recording();
+    private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
     private Durability durability = Durability.REPLICATED;
     private List<Integer> replicas = List.of(1, 2);
     private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
-    private MetadataImage image = MetadataImage.EMPTY;
-    private LogDirs logs;
-    private PartitionRegistry partitions;
-    private PartitionChangesPublisher changes;
+    private LocalReplicas local;
     private LeaderlessReplicas leaderless;
 
     @BeforeEach
     void inherit() throws IOException {
         start();
         change(2, 2, List.of(1, 2));
-        append(2);
-        append(2);
-        log().flush();
+        local.append(2);
+        local.append(2);
+        local.log().flush();
     }
 
     @AfterEach
     void stop() {
-        partitions.close();
-        logs.close();
-        assertThat(faults.faults()).isEmpty();
+        local.close();
     }
 
     private void start() throws IOException {
-        image = MetadataImage.EMPTY;
-        logs = LogDirs.open(List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(random), LogMetrics.NONE);
-        var tails = new TailCache(new HeapMemory(), 1 << 20, 1 << 16);
-        partitions = new PartitionRegistry(1, logs, () -> image, time, tails, faults, Replication.NONE);
-        changes = new PartitionChangesPublisher(
-                partitions, (of, topic) -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
-        leaderless = new LeaderlessReplicas(partitions, logs, new Hazards(), () -> {});
-        publish(MetadataRecords.of(TopicRecord.newBuilder()
-                .setName("t")
-                .setTopicId(MetadataRecords.id(TOPIC))
-                .build()));
+        local = new LocalReplicas(storage, time, () -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
+        leaderless = new LeaderlessReplicas(local.partitions, local.logs, new Hazards(), () -> {});
+        local.publishers.add(leaderless);
+        local.createTopic(TOPIC);
     }
 
     private void restart(Runnable end) throws IOException {
-        partitions.close();
+        local.abandon();
         end.run();
         start();
         change(9, PartitionRegistration.NO_LEADER, List.of());
     }
 
-    private PartitionLog log() {
-        return Objects.requireNonNull(logs.get(new TopicPartition("t", 0)));
-    }
-
-    private void append(int epoch) {
-        var batch = new BatchBuilder().append(1, null, new byte[10]).build();
-        log().appendAsLeader(batch, epoch, AppendOrigin.CLIENT, time.milliseconds());
-    }
-
     private void commitInEpoch4() {
         change(4, 1, List.of(1));
-        Await.until("the inherited records are committed", () -> log().highWatermark() == 2);
+        Await.until("the inherited records are committed", () -> local.log().highWatermark() == 2);
     }
 
     private void change(int epoch, int leader, List<Integer> isr) {
@@ -123,16 +85,7 @@ class InheritedRecordsTest {
                 recoveryState,
                 epoch,
                 epoch);
-        publish(MetadataRecords.of(partition.toRecord(MetadataRecords.id(TOPIC), 0)));
-    }
-
-    private void publish(MetadataRecord record) {
-        var delta = new MetadataDelta(image);
-        delta.replay(record);
-        image = delta.apply(new MetadataProvenance(image.offset() + 1, 1, 0));
-        var manifest = new LoaderManifest.LogDelta(image.provenance(), 1, 0);
-        changes.onMetadataUpdate(delta, image, manifest);
-        leaderless.onMetadataUpdate(delta, image, manifest);
+        local.publish(partition);
     }
 
     private void assertReports(int lastEpoch, long endOffset) {
@@ -156,7 +109,7 @@ class InheritedRecordsTest {
     @Test
     void theEpochOfTheRecordsIsReportedAfterACleanStop() throws IOException {
         commitInEpoch4();
-        restart(logs::close);
+        restart(local.logs::close);
         assertThat(entries()).containsExactly("2:2", "4:2");
     }
 
@@ -173,8 +126,8 @@ class InheritedRecordsTest {
 
     @Test
     void theEpochsThatEndAboveTheHighWatermarkAreReported() {
-        append(3);
-        append(5);
+        local.append(3);
+        local.append(5);
         change(6, PartitionRegistration.NO_LEADER, List.of());
         assertThat(entries()).containsExactly("2:2", "3:3", "5:4", "5:4");
     }
@@ -199,9 +152,9 @@ class InheritedRecordsTest {
     void theEpochIsReportedAfterCleanStopsWhetherTheLogIsOpenOrNot() throws IOException {
         commitInEpoch4();
         for (int i = 0; i < 3; i++) {
-            restart(logs::close);
+            restart(local.logs::close);
             assertReports(4, 2);
-            log().open();
+            local.log().open();
             assertReports(4, 2);
         }
     }
@@ -211,9 +164,9 @@ class InheritedRecordsTest {
     void theEpochOutlastsFollowingALeaderWithTheSameRecords() throws IOException {
         commitInEpoch4();
         change(5, 2, List.of(1, 2));
-        log().truncateTo(2);
-        assertThat(log().view().latestEpoch()).isEqualTo(2);
-        log().flush();
+        local.log().truncateTo(2);
+        assertThat(local.log().view().latestEpoch()).isEqualTo(2);
+        local.log().flush();
         restart(storage::killProcess);
         assertReports(4, 2);
     }
@@ -222,12 +175,12 @@ class InheritedRecordsTest {
     void theEpochEndsWithATruncation() throws IOException {
         commitInEpoch4();
         change(5, 2, List.of(2));
-        log().truncateTo(1);
+        local.log().truncateTo(1);
         change(6, PartitionRegistration.NO_LEADER, List.of());
         assertReports(2, 1);
 
         // The file is not rewritten yet, and the log ends at the same offset again.
-        append(3);
+        local.append(3);
         restart(storage::killProcess);
         assertReports(3, 2);
     }
@@ -235,10 +188,10 @@ class InheritedRecordsTest {
     @Test
     void theEpochOutlastsTheTruncationOfItsOwnRecords() throws IOException {
         commitInEpoch4();
-        append(4);
+        local.append(4);
         change(5, 2, List.of(1, 2));
-        log().truncateTo(2);
-        assertThat(log().electionEpoch()).isEqualTo(4);
+        local.log().truncateTo(2);
+        assertThat(local.log().electionEpoch()).isEqualTo(4);
         restart(storage::killProcess);
         assertReports(4, 2);
     }
@@ -248,11 +201,11 @@ class InheritedRecordsTest {
         replicas = List.of(1, 2, 3);
         change(4, 2, List.of(2));
         learnOfCommitInEpoch4();
-        assertThat(log().electionEpoch()).isEqualTo(2);
+        assertThat(local.log().electionEpoch()).isEqualTo(2);
 
         change(4, 2, List.of(1, 2));
 
-        Await.until("the epoch is stored", () -> log().electionEpoch() == 4);
+        Await.until("the epoch is stored", () -> local.log().electionEpoch() == 4);
         restart(storage::killProcess);
         assertReports(4, 2);
     }
@@ -264,12 +217,12 @@ class InheritedRecordsTest {
 
         learnOfCommitInEpoch4();
 
-        Await.until("the epoch is stored", () -> log().electionEpoch() == 4);
+        Await.until("the epoch is stored", () -> local.log().electionEpoch() == 4);
     }
 
     private void learnOfCommitInEpoch4() throws Exception {
         var done = new CompletableFuture<FollowerOutcome>();
-        partitions
+        local.partitions
                 .onlinePartitions()
                 .iterator()
                 .next()
@@ -279,9 +232,9 @@ class InheritedRecordsTest {
 
     @Test
     void anUncleanLeaderStoresItsEpochAlthoughAllItsRecordsAreCommitted() throws IOException {
-        log().setHighWatermark(2);
-        restart(logs::close);
-        assertThat(log().highWatermark()).isEqualTo(2);
+        local.log().setHighWatermark(2);
+        restart(local.logs::close);
+        assertThat(local.log().highWatermark()).isEqualTo(2);
         recoveryState = LeaderRecoveryState.RECOVERING;
 
         change(10, 1, List.of(1));
@@ -295,32 +248,31 @@ class InheritedRecordsTest {
     void theEpochEndsWithAnAppend() throws IOException {
         commitInEpoch4();
         restart(storage::killProcess);
-        append(2);
+        local.append(2);
         assertReports(2, 3);
-        restart(logs::close);
-        assertThat(log().leaderEpochs().entries()).hasSize(1);
+        restart(local.logs::close);
+        assertThat(local.log().leaderEpochs().entries()).hasSize(1);
         assertReports(2, 3);
     }
 
     @Test
     void aFailingDiskGoesOfflineAndCommitsNothing() {
-        PartitionLog log = log();
+        PartitionLog log = local.log();
         storage.failWrites(1);
         change(4, 1, List.of(1));
         assertThat(log.highWatermark()).isZero();
-        assertThat(partitions.get(log.topicPartition())).isNotInstanceOf(HostedPartition.Online.class);
+        assertThat(local.partitions.get(log.topicPartition())).isNotInstanceOf(HostedPartition.Online.class);
     }
 
     @Test
     void aCorruptLogIsNoFaultOfTheNode() throws IOException {
-        restart(logs::close);
+        restart(local.logs::close);
         storage.delete(Path.of("/data/t-0/00000000000000000000.log"));
 
         change(10, 1, List.of(1, 2));
         change(12, 1, List.of(1, 2));
 
-        assertThat(faults.faults()).isEmpty();
-        assertThat(log().refusal()).isNotNull();
+        assertThat(local.log().refusal()).isNotNull();
     }
 
     @Test
