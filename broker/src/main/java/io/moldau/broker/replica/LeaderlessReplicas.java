@@ -6,7 +6,6 @@ import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
-import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.metadata.image.LocalReplicaChanges;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
@@ -110,7 +109,7 @@ public final class LeaderlessReplicas implements MetadataPublisher {
             ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
             if (position != null) {
                 if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
-                    heartbeat.addAllPositions(recordEpochs(position, log.recordEpochs()));
+                    heartbeat.addAllPositions(recordEpochs(position, log));
                 }
                 heartbeat.addPositions(position);
             }
@@ -118,11 +117,17 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     }
 
     /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that
-    /// adds nothing to the position.
-    private static List<ReplicaPosition> recordEpochs(ReplicaPosition position, LeaderEpochHistory history) {
+    /// adds nothing to the position. A log without records says so with the epoch -1.
+    private static List<ReplicaPosition> recordEpochs(ReplicaPosition position, PartitionLog log) {
+        if (position.getLastEpoch() < 0 || position.getEndOffset() == 0) {
+            return List.of();
+        }
+        if (log.view().logStartOffset() == position.getEndOffset()) {
+            return List.of(position.toBuilder().setLastEpoch(-1).build());
+        }
         var ends = new ArrayList<ReplicaPosition>();
         long end = position.getEndOffset();
-        for (var entry : history.entries().reversed()) {
+        for (var entry : log.recordEpochs().entries().reversed()) {
             ends.addFirst(position.toBuilder()
                     .setLastEpoch(entry.epoch())
                     .setEndOffset(end)
@@ -132,7 +137,7 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 break;
             }
         }
-        return position.getLastEpoch() < 0 || ends.equals(List.of(position)) ? List.of() : ends;
+        return ends.equals(List.of(position)) ? List.of() : ends;
     }
 
     /// Null if the log may still change, or cannot be read and may be longer than the others.

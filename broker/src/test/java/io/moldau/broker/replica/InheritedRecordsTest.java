@@ -114,6 +114,14 @@ class InheritedRecordsTest {
     }
 
     @Test
+    void aLogWithoutRecordsSaysSo() {
+        commitInEpoch4();
+        local.log().advanceLogStartOffset(2);
+        change(5, PartitionRegistration.NO_LEADER, List.of());
+        assertThat(entries()).containsExactly("-1:2", "4:2");
+    }
+
+    @Test
     void anEpochCheckpointThatContradictsTheLogIsNotReported() throws IOException {
         commitInEpoch4();
         stop();

@@ -87,7 +87,9 @@ public final class ReplicaReports {
                 continue;
             }
             Report report = sender.reports().get(key);
-            if (report != null && report.leaderEpoch() == partition.leaderEpoch()) {
+            // A fenced broker cannot report again, and its log is unchanged after two epochs without a leader.
+            int oldest = partition.leaderEpoch() - (image.cluster().isUnfenced(id) ? 0 : 1);
+            if (report != null && report.leaderEpoch() >= oldest && report.leaderEpoch() <= partition.leaderEpoch()) {
                 positions.put(id, report.position());
             } else if (sender.sendsReports()) {
                 expected.add(id);

@@ -8,8 +8,8 @@ import java.util.List;
 ///     records; -1 if it has none
 /// @param endOffset the next offset to be written
 /// @param highWatermark up to where the replica knows that records are committed; may be out of date
-/// @param recordEpochs the last epochs that have records, oldest first and never empty. `lastEpoch` stands in for
-///     them if they are unknown
+/// @param recordEpochs the last epochs that have records, oldest first and never empty. -1 stands in for them
+///     if the log has no records, and `lastEpoch` if they are unknown
 public record LogPosition(int lastEpoch, long endOffset, long highWatermark, List<EpochEnd> recordEpochs) {
 
     /// A replica that has never had a record, or has lost all of them.
@@ -38,8 +38,14 @@ public record LogPosition(int lastEpoch, long endOffset, long highWatermark, Lis
     /// are equal up to there.
     boolean includes(LogPosition other) {
         int epoch = other.recordEpoch();
-        if (other.endOffset == 0 || recordEpochs.stream().anyMatch(it -> reaches(it, epoch, other.endOffset))) {
+        if (equals(other)
+                || other.endOffset == 0
+                || recordEpochs.stream().anyMatch(it -> reaches(it, epoch, other.endOffset))) {
             return true;
+        }
+        if (epoch < 0) {
+            // The other's records are deleted. Only committed records after them are worth bringing them back.
+            return highWatermark > other.endOffset;
         }
         // Epochs that end in the committed part are not reported, and a later leader began with all of that part.
         return recordEpochs.getFirst().epoch() > epoch

@@ -2,6 +2,7 @@ package io.moldau.metadata.partition;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -31,9 +32,14 @@ final class LogRanking {
         Set<Integer> best =
                 best(filter(logs, it -> it.endOffset() > latest.endOffset() && it.includes(latest)), available);
         if (best.isEmpty()) {
-            best = filter(logs, it -> it.includes(latest)).keySet().stream()
-                    .filter(available::test)
-                    .collect(Collectors.toSet());
+            // Among equal records the later epoch wins, as that replica has missed fewer DeleteRecords requests.
+            var equal = new HashMap<>(filter(logs, it -> it.includes(latest)));
+            equal.keySet().removeIf(id -> !available.test(id));
+            int epoch = equal.values().stream()
+                    .mapToInt(LogPosition::lastEpoch)
+                    .max()
+                    .orElse(-1);
+            best = filter(equal, it -> it.lastEpoch() == epoch).keySet();
         }
         return best.isEmpty() ? best(filter(logs, it -> !it.includes(latest)), available) : best;
     }

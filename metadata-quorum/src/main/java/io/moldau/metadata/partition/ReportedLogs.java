@@ -53,8 +53,13 @@ public record ReportedLogs(
     /// @return a broker id or [PartitionRegistration#NO_LEADER]
     int bestKnown(List<Integer> replicas, int lastKnownLeader, IntPredicate mayLead) {
         if (positions.keySet().containsAll(replicas)) {
-            Set<Integer> best = LogRanking.best(positions, _ -> true);
-            return first(replicas, id -> best.contains(id) && mayLead.test(id));
+            int candidate = longest(replicas, mayLead);
+            LogPosition log = positions.get(candidate);
+            boolean isBest = log != null
+                    && LogRanking.best(positions, _ -> true).stream()
+                            .map(positions::get)
+                            .allMatch(log::includes);
+            return isBest ? candidate : PartitionRegistration.NO_LEADER;
         }
         LogPosition own = positions.get(lastKnownLeader);
         boolean isShort = own != null && positions.values().stream().anyMatch(other -> other.isLongerThan(own));

@@ -51,6 +51,32 @@ class EmptyEpochElectionTest {
                 .isEqualTo(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"11, 3", "10, 1"})
+    void aLogWithoutRecordsYieldsToOneThatHasCommittedMore(long highWatermark, int elected) {
+        var emptied = new LogPosition(4, 10, 10, List.of(new EpochEnd(-1, 10)));
+
+        assertThat(elect(emptied, LogPosition.EMPTY, new LogPosition(2, 20, highWatermark)))
+                .isEqualTo(elected);
+    }
+
+    @Test
+    void theLaterEpochWinsAmongEqualRecordsAndAnEqualLogReplacesIt() {
+        var positions = Map.of(1, new LogPosition(2, 10, 10), 2, IDLE_LEADER, 3, new LogPosition(2, 9, 9));
+        var reported = new ReportedLogs(positions, Set.of(), false, false);
+
+        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, _ -> true)).isEqualTo(2);
+        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, id -> id != 2)).isEqualTo(1);
+        assertThat(reported.bestKnown(List.of(1, 2, 3), 2, id -> id == 3)).isEqualTo(PartitionRegistration.NO_LEADER);
+    }
+
+    @Test
+    void aReportWhoseEpochsEndBeforeItsLogIsStillRanked() {
+        var inconsistent = new LogPosition(4, 10, 0, List.of(new EpochEnd(2, 5)));
+
+        assertThat(elect(inconsistent, LogPosition.EMPTY, LogPosition.EMPTY)).isOne();
+    }
+
     /// Each of the three is longer than one of the others.
     @Test
     void aLogWithoutAnEpochDoesNotPreventTheElection() {

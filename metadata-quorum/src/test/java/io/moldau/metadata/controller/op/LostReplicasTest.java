@@ -140,6 +140,21 @@ class LostReplicasTest {
     }
 
     @Test
+    void theReportOfABrokerThatHasStoppedSinceStillCounts() {
+        allGoDown(true);
+        start(1, killed(1), 10);
+        start(2, killed(2), 50);
+        long epoch = Objects.requireNonNull(image.cluster().broker(1)).epoch();
+        image = TestImages.apply(
+                image, new FenceBroker(SETTINGS).plan(image, 1, epoch).records());
+        start(0, killed(0).setSameFiles(false), 0);
+
+        report(2, new EpochEnd(0, 50));
+
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void aLastLeaderThatLostDataWaitsForAllReplicasAndTheLongestLeads() {
         processes.heard(0, 100, 5, 0);
         for (boolean eligibleLeaders : List.of(true, false)) {
