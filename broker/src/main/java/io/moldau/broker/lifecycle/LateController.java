@@ -1,6 +1,8 @@
 package io.moldau.broker.lifecycle;
 
 import com.google.protobuf.MessageLite;
+import io.moldau.common.ApiException;
+import io.moldau.common.Errors;
 import io.moldau.metadata.channel.NodeToController;
 import io.moldau.metadata.controller.ControllerContext;
 import io.moldau.metadata.controller.NodeCall;
@@ -14,7 +16,7 @@ import java.util.function.Consumer;
 /// together in the meantime.
 public final class LateController implements NodeToController {
 
-    private final CompletableFuture<? extends NodeToController> controller;
+    private final CompletableFuture<NodeToController> controller;
     private final Consumer<FetchMetadataRequest> onFetch;
 
     public LateController(CompletableFuture<? extends NodeToController> controller) {
@@ -24,7 +26,13 @@ public final class LateController implements NodeToController {
     /// @param onFetch sees each request for metadata as it arrives; must not block
     public LateController(
             CompletableFuture<? extends NodeToController> controller, Consumer<FetchMetadataRequest> onFetch) {
-        this.controller = controller;
+        // The node reports the cause once as it exits. A stack trace for each waiting request would bury that.
+        this.controller = controller.handle((started, failure) -> {
+            if (failure != null) {
+                throw new ApiException(Errors.NOT_CONTROLLER, "The controller failed to start. See its log.");
+            }
+            return started;
+        });
         this.onFetch = onFetch;
     }
 
