@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,22 +102,12 @@ class DamageIT {
                             "moldau.scrub.max.bytes.per.second=50000000",
                             "moldau.read.check.interval.ms=1000",
                             ""));
-            starts.add(CompletableFuture.supplyAsync(() -> begin(file)));
+            starts.add(CompletableFuture.supplyAsync(() -> NodeProcess.startWithFile(file)));
         }
         for (int id = 0; id < NODES; id++) {
             nodes.put(id, starts.get(id).get());
         }
         bootstrap = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1) + ",127.0.0.1:" + ports.get(2);
-    }
-
-    /// Three at once may take a busy machine longer than one is given.
-    private static NodeProcess begin(Path file) {
-        try {
-            return NodeProcess.startWithFile(file);
-        } catch (AssertionError slow) {
-            System.out.println("DAMAGE starting again: " + file.getFileName());
-            return NodeProcess.startWithFile(file);
-        }
     }
 
     private String bootstrap = "";
@@ -209,36 +200,51 @@ class DamageIT {
         }
     }
 
+    private enum Remedy {
+        MOVE_METADATA_AWAY,
+        RESTORE_FILES
+    }
+
+    /// A start names one fault, and there may be another from a round in which the node ran and did not read the file.
     private void restart(int round, int id, List<Harm> harms) throws Exception {
         var node = Objects.requireNonNull(nodes.get(id));
-        try {
-            nodes.put(id, node.startAgain());
-            count("started", harms);
-        } catch (AssertionError refused) {
-            String said = String.valueOf(refused.getMessage());
-            if (said.contains("move " + metadata(id) + " away")) {
-                // Perhaps of an earlier round, in which it ran and did not read what it had written.
-                Files.move(metadata(id), folder.resolve("metadata-" + id + "-of-round-" + round));
-                count("refused by name, metadata begun anew", harms);
-            } else if (said.contains("corrupt")
-                    || said.contains("damaged")
-                    || said.contains("missing")
-                    || said.contains("Restore")) {
-                assertThat(said).as("%s", harms).contains(data(id).toString());
-                count("refused by name", harms);
-                for (Harm harm : harms.reversed()) {
-                    Files.write(harm.file(), harm.before());
+        var applied = EnumSet.noneOf(Remedy.class);
+        while (true) {
+            try {
+                nodes.put(id, node.startAgain());
+                count(applied.isEmpty() ? "started" : "refused by name, " + applied, harms);
+                return;
+            } catch (AssertionError refused) {
+                String said = String.valueOf(refused.getMessage());
+                assertThat(said)
+                        .as("%s", harms)
+                        .containsAnyOf("corrupt", "damaged", "missing", "Restore", " away")
+                        .contains(data(id).toString());
+                var remedy = said.contains("move " + metadata(id) + " away")
+                        ? Remedy.MOVE_METADATA_AWAY
+                        : Remedy.RESTORE_FILES;
+                if (!applied.add(remedy)) {
+                    throw refused;
                 }
-                // Only a start reads it, so it may have been corrupted in an earlier round.
-                Path identity = data(id).resolve("meta.properties");
-                if (intactIdentities.containsKey(identity)) {
-                    Files.write(identity, intactIdentities.get(identity));
+                if (remedy == Remedy.MOVE_METADATA_AWAY) {
+                    Files.move(metadata(id), folder.resolve("metadata-" + id + "-of-round-" + round));
+                } else {
+                    restoreFiles(id, harms, applied.contains(Remedy.MOVE_METADATA_AWAY));
                 }
-            } else {
-                // A machine with much else to do.
-                count("started at the second try", harms);
             }
-            nodes.put(id, node.startAgain());
+        }
+    }
+
+    private void restoreFiles(int id, List<Harm> harms, boolean metadataIsMoved) throws IOException {
+        for (Harm harm : harms.reversed()) {
+            if (!metadataIsMoved || !harm.file().startsWith(metadata(id))) {
+                Files.write(harm.file(), harm.before());
+            }
+        }
+        // Only a start reads it, so it may have been corrupted in an earlier round.
+        Path identity = data(id).resolve("meta.properties");
+        if (intactIdentities.containsKey(identity)) {
+            Files.write(identity, intactIdentities.get(identity));
         }
     }
 
