@@ -319,22 +319,28 @@ final class LogContent {
         }
     }
 
+    /// See [PartitionLog#knowsRecordEpochs].
+    boolean knowsRecordEpochs() {
+        var current = state;
+        var view = current.view();
+        return current.open() || epochs.isPreloaded() || (viewKnown && view.logStartOffset() == view.logEndOffset());
+    }
+
     /// See [PartitionLog#preloadEpochs].
     void preloadEpochs() {
         lock();
         try {
+            if (knowsRecordEpochs() || home.isRetired()) {
+                return;
+            }
             var digest = opening.digest();
-            long end = state.view().logEndOffset();
-            if (!state.open()
-                    && viewKnown
-                    && digest != null
-                    && end > 0
-                    && epochs.known().isEmpty()) {
-                epochs.preload(digest, end);
+            if (!viewKnown
+                    || digest == null
+                    || !epochs.preload(digest, state.view().logEndOffset())) {
+                ensureOpen();
             }
         } catch (IOException e) {
-            // Loading the log rebuilds the file, or finds that the disk has failed.
-            LOG.warn("Could not read the epoch checkpoint partition={} reason={}", partition(), e.toString());
+            throw home.unlessFull(e);
         } finally {
             unlock();
         }

@@ -4,6 +4,7 @@ import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.recovery.LogDigest;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /// The leader epochs of a log, and the file beside its segments that remembers them.
@@ -63,11 +64,23 @@ final class LogEpochs {
         pending = epoch;
     }
 
-    /// Takes the history of a cleanly closed log from its file, if that still matches the log.
-    void preload(LogDigest digest, long logEndOffset) throws IOException {
-        LeaderEpochCheckpoint.parse(home.read(home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME)))
-                .filter(inFile -> digest.matches(inFile, logEndOffset))
-                .ifPresent(inFile -> preloaded = inFile);
+    /// Takes the history of a cleanly closed log from its file.
+    ///
+    /// @return false if the file is missing, corrupt or does not match the log
+    boolean preload(LogDigest digest, long logEndOffset) throws IOException {
+        try {
+            preloaded = LeaderEpochCheckpoint.parse(
+                            home.read(home.directory().resolve(LeaderEpochCheckpoint.FILE_NAME)))
+                    .filter(inFile -> digest.matches(inFile, logEndOffset))
+                    .orElse(null);
+            return isPreloaded();
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    boolean isPreloaded() {
+        return preloaded != null;
     }
 
     /// Empty before the files are opened, unless [#preload] succeeded.

@@ -423,12 +423,18 @@ public final class PartitionLog implements ScrubbedLog {
         return Math.max(view().latestEpoch(), epochs.ledEpoch());
     }
 
-    /// Reads the epoch checkpoint of a log that is not loaded, for [#recordEpochs]. Loads nothing else.
+    /// Reads the epoch checkpoint of a log that is not loaded, for [#recordEpochs]. Loads the log only if that
+    /// file cannot be trusted.
     public void preloadEpochs() {
         content.preloadEpochs();
     }
 
-    /// The epochs that have records. Reads no file, and so is empty until the log is loaded or [#preloadEpochs] ran.
+    /// Whether the log is loaded, has no records, or [#preloadEpochs] has succeeded.
+    public boolean knowsRecordEpochs() {
+        return content.knowsRecordEpochs();
+    }
+
+    /// The epochs that have records. Reads no file, and so is empty unless [#knowsRecordEpochs].
     public LeaderEpochHistory recordEpochs() {
         return epochs.known().truncateFromEnd(content.state().view().logEndOffset());
     }

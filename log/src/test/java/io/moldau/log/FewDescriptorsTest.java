@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import static io.moldau.log.storage.ScarceDescriptors.refusing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.ApiException;
@@ -9,7 +10,6 @@ import io.moldau.common.Uuid;
 import io.moldau.common.os.DescriptorBudget;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirState;
-import io.moldau.log.storage.LogStorage;
 import io.moldau.log.storage.NioLogStorage;
 import io.moldau.log.storage.OpenFiles;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -18,16 +18,12 @@ import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.wire.record.ControlRecord;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,25 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Logs with fewer file descriptors than files, or none.
 class FewDescriptorsTest {
 
-    private static final Set<String> NEED_A_DESCRIPTOR =
-            Set.of("open", "openLongLived", "list", "readAll", "replace", "syncDirectory");
-
     private boolean scarce;
     private int refusals;
-
-    private static LogStorage refusing(LogStorage storage, BooleanSupplier refuses) {
-        return (LogStorage) Proxy.newProxyInstance(
-                LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (_, method, arguments) -> {
-                    if (NEED_A_DESCRIPTOR.contains(method.getName()) && refuses.getAsBoolean()) {
-                        throw new OutOfDescriptorsException((Path) arguments[0], null);
-                    }
-                    try {
-                        return method.invoke(storage, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
-    }
 
     private boolean succeeds(Runnable step) {
         try {

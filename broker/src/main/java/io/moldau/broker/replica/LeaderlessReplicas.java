@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// This broker's replicas of partitions without a leader. Their log ends go to the controller with the heartbeats, so
@@ -39,12 +40,16 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     private final LogDirs logs;
     private final Hazards hazards;
     private final Runnable sendHeartbeat;
+    private final EpochPreloads preloads;
 
     /// Guarded by `this`. Those that were reported longest ago come first.
     private final SequencedMap<TopicIdPartition, PartitionRegistration> leaderless = new LinkedHashMap<>();
 
     /// @param sendHeartbeat asks for a heartbeat without delay
-    public LeaderlessReplicas(PartitionRegistry partitions, LogDirs logs, Hazards hazards, Runnable sendHeartbeat) {
+    /// @param background may wait for the disk
+    public LeaderlessReplicas(
+            PartitionRegistry partitions, LogDirs logs, Hazards hazards, Runnable sendHeartbeat, Executor background) {
+        this.preloads = new EpochPreloads(background, sendHeartbeat);
         this.partitions = partitions;
         this.logs = logs;
         this.hazards = hazards;
@@ -63,12 +68,24 @@ public final class LeaderlessReplicas implements MetadataPublisher {
             return;
         }
         // Outside the lock, which heartbeats need.
+        var unread = new ArrayList<PartitionLog>();
         changes.followers().forEach((id, partition) -> {
-            if (lacksCompleteReplica(partition) && logs.get(id.topicPartition()) instanceof PartitionLog log) {
-                log.preloadEpochs();
+            if (lacksCompleteReplica(partition)
+                    && logs.get(id.topicPartition()) instanceof PartitionLog log
+                    && needsEpochs(partition, log)) {
+                unread.add(log);
             }
         });
+        preloads.readNow(unread);
         update(changes, newImage);
+    }
+
+    /// Without them, a last epoch that has no records would outrank longer logs. A complete replica is not ranked.
+    private boolean needsEpochs(PartitionRegistration partition, PartitionLog log) {
+        return !partition.isr().contains(partitions.localId())
+                && !partition.elr().contains(partitions.localId())
+                && log.refusal() == null
+                && !log.knowsRecordEpochs();
     }
 
     private static boolean lacksCompleteReplica(PartitionRegistration partition) {
@@ -101,19 +118,29 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     /// Adds the reports to a heartbeat that is about to be sent.
     public synchronized void addTo(BrokerHeartbeatRequest.Builder heartbeat) {
         heartbeat.setReportsPositions(true);
+        var unread = new ArrayList<PartitionLog>();
         for (int left = Math.min(leaderless.size(), MAX_REPORTS);
                 left > 0 && heartbeat.getPositionsCount() < MAX_REPORTS;
                 left--) {
             var next = leaderless.pollFirstEntry();
             leaderless.putLast(next.getKey(), next.getValue());
             ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
-            if (position != null) {
-                if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
-                    heartbeat.addAllPositions(recordEpochs(position, log));
-                }
-                heartbeat.addPositions(position);
+            if (position == null) {
+                continue;
             }
+            if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
+                if (needsEpochs(next.getValue(), log)) {
+                    unread.add(log);
+                    // Otherwise the report can expose a loss at an eligible leader, and must not be late for that.
+                    if (lacksCompleteReplica(next.getValue())) {
+                        continue;
+                    }
+                }
+                heartbeat.addAllPositions(recordEpochs(position, log));
+            }
+            heartbeat.addPositions(position);
         }
+        preloads.readLater(unread);
     }
 
     /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that

@@ -6,6 +6,7 @@ import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.storage.ScarceDescriptors;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.metadata.message.BrokerHeartbeatRequest;
@@ -36,6 +37,7 @@ class InheritedRecordsTest {
     private Durability durability = Durability.REPLICATED;
     private List<Integer> replicas = List.of(1, 2);
     private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
+    private boolean outOfDescriptors;
     private LocalReplicas local;
     private LeaderlessReplicas leaderless;
 
@@ -54,8 +56,11 @@ class InheritedRecordsTest {
     }
 
     private void start() throws IOException {
-        local = new LocalReplicas(storage, time, () -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
-        leaderless = new LeaderlessReplicas(local.partitions, local.logs, new Hazards(), () -> {});
+        local = new LocalReplicas(
+                ScarceDescriptors.refusing(storage, () -> outOfDescriptors),
+                time,
+                () -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
+        leaderless = new LeaderlessReplicas(local.partitions, local.logs, new Hazards(), () -> {}, Runnable::run);
         local.publishers.add(leaderless);
         local.createTopic(TOPIC);
     }
@@ -114,6 +119,34 @@ class InheritedRecordsTest {
     }
 
     @Test
+    void aLogIsNotReportedUntilItsEpochsCanBeRead() throws IOException {
+        commitInEpoch4();
+        stop();
+        start();
+        outOfDescriptors = true;
+        change(9, PartitionRegistration.NO_LEADER, List.of());
+        assertThat(entries()).isEmpty();
+
+        outOfDescriptors = false;
+
+        assertThat(entries()).as("the heartbeat that starts the retry").isEmpty();
+        assertThat(entries()).containsExactly("2:2", "4:2");
+    }
+
+    /// An operator may give up broker 2 and ask for an unclean election.
+    @Test
+    void theEpochsFollowTheFirstReportWhileAnotherReplicaCountsAsComplete() throws IOException {
+        commitInEpoch4();
+        stop();
+        start();
+
+        change(9, PartitionRegistration.NO_LEADER, List.of(2));
+
+        assertThat(entries()).containsExactly("4:2");
+        assertThat(entries()).containsExactly("2:2", "4:2");
+    }
+
+    @Test
     void aLogWithoutRecordsSaysSo() {
         commitInEpoch4();
         local.log().advanceLogStartOffset(2);
@@ -122,14 +155,14 @@ class InheritedRecordsTest {
     }
 
     @Test
-    void anEpochCheckpointThatContradictsTheLogIsNotReported() throws IOException {
+    void anEpochCheckpointThatContradictsTheLogIsRebuiltBeforeTheReport() throws IOException {
         commitInEpoch4();
         stop();
         storage.overwrite(
                 Path.of("/data/t-0/leader-epoch-checkpoint"), "0\n2\n1 0\n4 2\n".getBytes(StandardCharsets.US_ASCII));
         start();
         change(9, PartitionRegistration.NO_LEADER, List.of());
-        assertThat(entries()).containsExactly("4:2");
+        assertThat(entries()).containsExactly("2:2");
     }
 
     @Test

@@ -11,7 +11,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.append.AppendOrigin;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.log.dir.LogDirsConfig;
-import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.log.storage.LogStorage;
 import io.moldau.metadata.image.MetadataDelta;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.MetadataProvenance;
@@ -49,11 +49,11 @@ final class LocalReplicas implements AutoCloseable {
     private final FaultHandler.Recording faults = new FaultHandler.Recording();
     private MetadataImage image = MetadataImage.EMPTY;
 
-    LocalReplicas(SimulatedStorage storage, MockTime time) throws IOException {
+    LocalReplicas(LogStorage storage, MockTime time) throws IOException {
         this(storage, time, () -> new TopicSettings(LogConfig.DEFAULTS, 1));
     }
 
-    LocalReplicas(SimulatedStorage storage, MockTime time, Supplier<TopicSettings> settings) throws IOException {
+    LocalReplicas(LogStorage storage, MockTime time, Supplier<TopicSettings> settings) throws IOException {
         this.time = time;
         logs = LogDirs.open(
                 List.of(Path.of("/data")), storage, time, LogDirsConfig.defaults(new Random(1)), LogMetrics.NONE);

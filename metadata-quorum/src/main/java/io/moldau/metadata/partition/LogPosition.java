@@ -47,6 +47,10 @@ public record LogPosition(int lastEpoch, long endOffset, long highWatermark, Lis
             // The other's records are deleted. Only committed records after them are worth bringing them back.
             return highWatermark > other.endOffset;
         }
+        if (recordEpoch() < 0) {
+            // All of this log was committed and has been deleted, in that epoch or after it.
+            return lastEpoch >= epoch && endOffset > other.endOffset;
+        }
         // Epochs that end in the committed part are not reported, and a later leader began with all of that part.
         return recordEpochs.getFirst().epoch() > epoch
                 && highWatermark >= other.endOffset

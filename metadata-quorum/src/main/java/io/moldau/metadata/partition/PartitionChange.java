@@ -192,8 +192,8 @@ public final class PartitionChange {
                 : choice;
     }
 
-    /// Brokers read the epochs of logs that are not loaded only once no replica counts as complete. A new leader epoch
-    /// discards the reports that they sent before.
+    /// While a replica counts as complete, brokers also report logs whose epochs they have not read yet. A new leader
+    /// epoch discards those reports.
     private boolean needsNewReports() {
         return !partition.hasLeader()
                 && replicas.size() > 1

@@ -77,6 +77,14 @@ class EmptyEpochElectionTest {
         assertThat(elect(inconsistent, LogPosition.EMPTY, LogPosition.EMPTY)).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 3", "1, 1"})
+    void aLongerLogWithoutRecordsWinsUnlessItIsOlderThanThoseOfTheLeader(int epoch, int elected) {
+        var emptied = new LogPosition(epoch, 20, 20, List.of(new EpochEnd(-1, 20)));
+
+        assertThat(elect(IDLE_LEADER, LogPosition.EMPTY, emptied)).isEqualTo(elected);
+    }
+
     /// Each of the three is longer than one of the others.
     @Test
     void aLogWithoutAnEpochDoesNotPreventTheElection() {

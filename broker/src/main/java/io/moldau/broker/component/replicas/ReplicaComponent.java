@@ -212,7 +212,8 @@ public final class ReplicaComponent implements Component {
     @Override
     public void addPublishers(Publishers publishers) {
         BrokerRegistrar registrar = storage.registrar();
-        var leaderless = new LeaderlessReplicas(partitions, logs, node.hazards(), registrar::heartbeatNow);
+        var leaderless =
+                new LeaderlessReplicas(partitions, logs, node.hazards(), registrar::heartbeatNow, node.background());
         registrar.addToHeartbeats(leaderless::addTo);
         publishers.add(
                 Publishers.Phase.REPLICAS,
