@@ -5,6 +5,7 @@ import io.moldau.log.recovery.LoadedLog;
 import io.moldau.log.recovery.LogLoader;
 import io.moldau.log.recovery.OpeningState;
 import io.moldau.log.segment.LogSegment;
+import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
 import io.moldau.log.storage.DiskException;
 import io.moldau.log.storage.OutOfDescriptorsException;
@@ -45,6 +46,7 @@ final class LogContent {
     private volatile LogState state;
     private volatile long highWatermark;
     private volatile @Nullable String refusal;
+    private volatile boolean refusedWithKnownEnd;
 
     // Under the lock.
     private int truncations;
@@ -214,10 +216,35 @@ final class LogContent {
                     .load();
         } catch (CorruptLogException e) {
             LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());
+            refusedWithKnownEnd = viewKnown && hasNoRecordsAfterItsEnd();
             refusal = String.valueOf(e.getMessage());
             environment.watchList().add(partition());
             throw e;
         }
+    }
+
+    /// The journal may be what is wrong, and then the files can have records that it does not know.
+    private boolean hasNoRecordsAfterItsEnd() throws IOException {
+        var digest = opening.digest();
+        var storage = environment.storage();
+        if (digest == null || !storage.isDirectory(home.directory())) {
+            return false;
+        }
+        for (String name : storage.list(home.directory())) {
+            long base = SegmentFiles.offsetOf(name, SegmentFiles.LOG);
+            if (base >= 0
+                    && base >= digest.activeBaseOffset()
+                    && (base > digest.activeBaseOffset()
+                            || storage.size(home.directory().resolve(name)) > state.activeSize())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// See [PartitionLog#isRefusedWithKnownEnd].
+    boolean isRefusedWithKnownEnd() {
+        return refusal() != null && refusedWithKnownEnd;
     }
 
     // ---- publishing, under the lock
@@ -334,9 +361,10 @@ final class LogContent {
                 return;
             }
             var digest = opening.digest();
-            if (!viewKnown
-                    || digest == null
-                    || !epochs.preload(digest, state.view().logEndOffset())) {
+            boolean preloaded = viewKnown
+                    && digest != null
+                    && epochs.preload(digest, state.view().logEndOffset());
+            if (!preloaded && refusal == null) {
                 ensureOpen();
             }
         } catch (IOException e) {

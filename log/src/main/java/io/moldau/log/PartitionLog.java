@@ -220,6 +220,11 @@ public final class PartitionLog implements ScrubbedLog {
         return content.refusal();
     }
 
+    /// Whether it cannot be opened, but was closed cleanly and its files have no record after the end in [#view].
+    public boolean isRefusedWithKnownEnd() {
+        return content.isRefusedWithKnownEnd();
+    }
+
     /// Whether it differs from the other replicas in dropped tombstones, so that it must be copied again.
     public boolean isOutdated() {
         return outdated;

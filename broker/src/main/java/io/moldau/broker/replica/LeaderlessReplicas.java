@@ -3,7 +3,6 @@ package io.moldau.broker.replica;
 import io.moldau.common.TopicIdPartition;
 import io.moldau.common.hazard.Hazard;
 import io.moldau.common.hazard.Hazards;
-import io.moldau.log.LogView;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.dir.LogDirs;
 import io.moldau.metadata.image.LocalReplicaChanges;
@@ -84,7 +83,6 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     private boolean needsEpochs(PartitionRegistration partition, PartitionLog log) {
         return !partition.isr().contains(partitions.localId())
                 && !partition.elr().contains(partitions.localId())
-                && log.refusal() == null
                 && !log.knowsRecordEpochs();
     }
 
@@ -124,12 +122,12 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 left--) {
             var next = leaderless.pollFirstEntry();
             leaderless.putLast(next.getKey(), next.getValue());
-            ReplicaPosition position = position(next.getKey(), next.getValue().leaderEpoch());
+            ReplicaPosition position = position(next.getKey(), next.getValue());
             if (position == null) {
                 continue;
             }
             if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
-                if (needsEpochs(next.getValue(), log)) {
+                if (log.refusal() == null && needsEpochs(next.getValue(), log)) {
                     unread.add(log);
                     // Otherwise the report can expose a loss at an eligible leader, and must not be late for that.
                     if (lacksCompleteReplica(next.getValue())) {
@@ -144,12 +142,13 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     }
 
     /// Where the last epoch with records ends, and those before it that end above the high watermark. None if that
-    /// adds nothing to the position. A log without records says so with the epoch -1.
+    /// adds nothing to the position. A log without readable records says so with the epoch -1.
     private static List<ReplicaPosition> recordEpochs(ReplicaPosition position, PartitionLog log) {
         if (position.getLastEpoch() < 0 || position.getEndOffset() == 0) {
             return List.of();
         }
-        if (log.view().logStartOffset() == position.getEndOffset()) {
+        if (log.view().logStartOffset() == position.getEndOffset()
+                || (log.refusal() != null && !log.knowsRecordEpochs())) {
             return List.of(position.toBuilder().setLastEpoch(-1).build());
         }
         var ends = new ArrayList<ReplicaPosition>();
@@ -168,15 +167,22 @@ public final class LeaderlessReplicas implements MetadataPublisher {
     }
 
     /// Null if the log may still change, or cannot be read and may be longer than the others.
-    private @Nullable ReplicaPosition position(TopicIdPartition id, int leaderEpoch) {
+    private @Nullable ReplicaPosition position(TopicIdPartition id, PartitionRegistration partition) {
+        int leaderEpoch = partition.leaderEpoch();
         var position = ReplicaPosition.newBuilder()
                 .setTopicId(MetadataRecords.id(id.topicId()))
                 .setPartitionId(id.partition())
                 .setLeaderEpoch(leaderEpoch);
         PartitionLog log = logs.get(id.topicPartition());
         if (log != null && log.refusal() != null) {
-            return logs.missingFolders().contains(id)
-                    ? position.setLastEpoch(-1).build()
+            if (logs.missingFolders().contains(id)) {
+                return position.setLastEpoch(-1).build();
+            }
+            // Once it cannot be elected, its report shows whether another log can replace it.
+            return log.isRefusedWithKnownEnd()
+                            && log.topicId().equals(id.topicId())
+                            && partition.directory(partitions.localId()).equals(PartitionRegistration.LOST)
+                    ? endOf(log, log.highWatermark(), position)
                     : null;
         }
         if (!(partitions.get(id.topicPartition()) instanceof HostedPartition.Online(Partition it))
@@ -184,10 +190,12 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 || !it.topicId().equals(id.topicId())) {
             return null;
         }
-        long highWatermark = it.highWatermark();
-        LogView view = it.log().view();
-        return position.setLastEpoch(it.log().electionEpoch())
-                .setEndOffset(view.logEndOffset())
+        return endOf(it.log(), it.highWatermark(), position);
+    }
+
+    private static ReplicaPosition endOf(PartitionLog log, long highWatermark, ReplicaPosition.Builder position) {
+        return position.setLastEpoch(log.electionEpoch())
+                .setEndOffset(log.view().logEndOffset())
                 .setHighWatermark(highWatermark)
                 .build();
     }

@@ -13,6 +13,7 @@ import io.moldau.metadata.partition.PartitionRegistration;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// hears of the loss first, in the form it has for a failed log directory (KIP-858): the replica leads no more, is
 /// not in sync and no eligible leader (KIP-966). When the metadata says so its files are set aside, and it begins
 /// again with nothing, as a follower. The controller takes it back into the ISR only when it has told its
-/// directory, which it does when it has caught up. The last copy that is in sync is never given up.
+/// directory, which it does when it has caught up. The last copy that is in sync is never set aside.
 ///
 /// [#look] is called by one thread from time to time. The rest is done on the metadata loader's.
 public final class LogRenewal {
@@ -69,6 +70,17 @@ public final class LogRenewal {
                 && partition.isr().isEmpty()
                 && partition.elr().isEmpty()
                 && partition.replicas().stream().anyMatch(id -> id != localId && active.test(id));
+    }
+
+    /// Whether a corrupt log gives up its role although no other replica is in sync. It would otherwise block the
+    /// election of an eligible leader, or of a log that the reports show to have all its records.
+    ///
+    /// @param endIsKnown whether it can report where it ended
+    static boolean mayResign(PartitionRegistration partition, int localId, IntPredicate active, boolean endIsKnown) {
+        List<Integer> others =
+                partition.replicas().stream().filter(id -> id != localId).toList();
+        return others.stream().anyMatch(id -> partition.elr().contains(id) && active.test(id))
+                || (endIsKnown && !others.isEmpty() && others.stream().allMatch(active::test));
     }
 
     /// The number of other replicas that are in sync and running.
@@ -172,7 +184,11 @@ public final class LogRenewal {
         switch (step(partition)) {
             case KEEP -> {
                 PartitionRegistration registration = partitions.registration(partition);
+                IntPredicate active = partitions.image().cluster()::isActive;
                 if (registration != null
+                        && mayResign(registration, partitions.localId(), active, log.isRefusedWithKnownEnd())) {
+                    giveUp(log);
+                } else if (registration != null
                         && !registration.directory(partitions.localId()).equals(PartitionRegistration.LOST)) {
                     // What was to be given up was not.
                     assignments.found(partition);

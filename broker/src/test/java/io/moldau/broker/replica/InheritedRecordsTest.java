@@ -1,7 +1,9 @@
 package io.moldau.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.ApiException;
 import io.moldau.common.Uuid;
 import io.moldau.common.hazard.Hazards;
 import io.moldau.log.LogConfig;
@@ -31,12 +33,14 @@ import org.junit.jupiter.api.Test;
 class InheritedRecordsTest {
 
     private static final Uuid TOPIC = LocalReplicas.TOPIC;
+    private static final Path SEGMENT = Path.of("/data/t-0/00000000000000000000.log");
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
     private Durability durability = Durability.REPLICATED;
     private List<Integer> replicas = List.of(1, 2);
     private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
+    private Uuid directory = Uuid.ZERO;
     private boolean outOfDescriptors;
     private LocalReplicas local;
     private LeaderlessReplicas leaderless;
@@ -80,7 +84,7 @@ class InheritedRecordsTest {
     private void change(int epoch, int leader, List<Integer> isr) {
         var partition = new PartitionRegistration(
                 replicas,
-                Collections.nCopies(replicas.size(), Uuid.ZERO),
+                Collections.nCopies(replicas.size(), directory),
                 isr,
                 List.of(),
                 List.of(),
@@ -144,6 +148,41 @@ class InheritedRecordsTest {
 
         assertThat(entries()).containsExactly("4:2");
         assertThat(entries()).containsExactly("2:2", "4:2");
+    }
+
+    private void startWithSegment(byte[] content) throws IOException {
+        storage.overwrite(SEGMENT, content);
+        start();
+        change(9, PartitionRegistration.NO_LEADER, List.of(2));
+        assertThatThrownBy(local.log()::open).isInstanceOf(ApiException.class);
+        assertThat(entries()).as("while it can be elected").isEmpty();
+        directory = PartitionRegistration.LOST;
+        change(10, PartitionRegistration.NO_LEADER, List.of());
+    }
+
+    @Test
+    void aCorruptLogReportsWhereItEndedOnceItCannotBeElected() throws IOException {
+        commitInEpoch4();
+        stop();
+        startWithSegment(new byte[10]);
+        assertThat(entries()).containsExactly("2:2", "4:2");
+    }
+
+    @Test
+    void aCorruptLogWithoutItsEpochsReportsNoRecords() throws IOException {
+        commitInEpoch4();
+        stop();
+        storage.delete(SEGMENT.resolveSibling("leader-epoch-checkpoint"));
+        startWithSegment(new byte[10]);
+        assertThat(entries()).containsExactly("-1:2", "4:2");
+    }
+
+    @Test
+    void aCorruptLogThatMayHaveLaterRecordsIsNotReported() throws IOException {
+        commitInEpoch4();
+        stop();
+        startWithSegment(new byte[10_000]);
+        assertThat(entries()).isEmpty();
     }
 
     @Test
@@ -308,7 +347,7 @@ class InheritedRecordsTest {
     @Test
     void aCorruptLogIsNoFaultOfTheNode() throws IOException {
         restart(local.logs::close);
-        storage.delete(Path.of("/data/t-0/00000000000000000000.log"));
+        storage.delete(SEGMENT);
 
         change(10, 1, List.of(1, 2));
         change(12, 1, List.of(1, 2));

@@ -49,13 +49,27 @@ class LogRenewalTest {
     }
 
     @Test
-    void theLastCopyInSyncIsNeverGivenUp() {
+    void theLastCopyInSyncIsNeverSetAside() {
         assertThat(step(1, List.of(1), List.of(), DIRECTORY, 1, 2, 3)).isEqualTo(Step.KEEP);
         assertThat(step(-1, List.of(), List.of(1), DIRECTORY, 1, 2, 3)).isEqualTo(Step.KEEP);
         assertThat(step(-1, List.of(), List.of(), PartitionRegistration.LOST, 1, 2, 3))
                 .isEqualTo(Step.KEEP);
         // The other one is away, and may not come back.
         assertThat(step(1, List.of(1, 2), List.of(), DIRECTORY, 1, 3)).isEqualTo(Step.KEEP);
+    }
+
+    @Test
+    void aCorruptLogResignsIfAnotherCanBeShownToReplaceIt() {
+        var withEligible = partition(1, List.of(1), List.of(2), DIRECTORY);
+        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 2)::contains, false))
+                .isTrue();
+        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 3)::contains, true))
+                .isFalse();
+
+        var alone = partition(1, List.of(1), List.of(), DIRECTORY);
+        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, true)).isTrue();
+        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, false)).isFalse();
+        assertThat(LogRenewal.mayResign(alone, 1, Set.of(1, 2)::contains, true)).isFalse();
     }
 
     @Test

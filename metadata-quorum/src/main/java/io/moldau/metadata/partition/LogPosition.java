@@ -9,7 +9,7 @@ import java.util.List;
 /// @param endOffset the next offset to be written
 /// @param highWatermark up to where the replica knows that records are committed; may be out of date
 /// @param recordEpochs the last epochs that have records, oldest first and never empty. -1 stands in for them
-///     if the log has no records, and `lastEpoch` if they are unknown
+///     if the log has no readable records, and `lastEpoch` if they are unknown
 public record LogPosition(int lastEpoch, long endOffset, long highWatermark, List<EpochEnd> recordEpochs) {
 
     /// A replica that has never had a record, or has lost all of them.
@@ -44,8 +44,8 @@ public record LogPosition(int lastEpoch, long endOffset, long highWatermark, Lis
             return true;
         }
         if (epoch < 0) {
-            // The other's records are deleted. Only committed records after them are worth bringing them back.
-            return highWatermark > other.endOffset;
+            // The other's records are deleted or unreadable. An uncommitted tail is not worth bringing them back.
+            return highWatermark > other.endOffset || (highWatermark == other.endOffset && endOffset == highWatermark);
         }
         if (recordEpoch() < 0) {
             // All of this log was committed and has been deleted, in that epoch or after it.

@@ -8,6 +8,7 @@ import io.moldau.metadata.controller.ReplicaReports;
 import io.moldau.metadata.image.BrokerRegistration;
 import io.moldau.metadata.image.MetadataImage;
 import io.moldau.metadata.image.TopicImage;
+import io.moldau.metadata.partition.LeaderElector;
 import io.moldau.metadata.partition.PartitionChange;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.partition.PartitionRules;
@@ -87,8 +88,7 @@ public final class AssignReplicasToDirs {
         if (!partition.replicas().contains(broker.id())) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
-        if (directory.equals(PartitionRegistration.LOST)
-                && partition.isr().stream().noneMatch(id -> id != broker.id())) {
+        if (directory.equals(PartitionRegistration.LOST) && !mayBeReplaced(broker.id(), partition, image, rules)) {
             // Whatever is left of it, nobody else has all records.
             return Errors.NOT_ENOUGH_REPLICAS;
         }
@@ -99,5 +99,18 @@ public final class AssignReplicasToDirs {
         }
         change.build().ifPresent(records::add);
         return Errors.NONE;
+    }
+
+    /// Another replica is complete, or all others can report their logs. One of those is elected only if it has
+    /// the records that this replica reports. An unclean election would not wait for that report.
+    private static boolean mayBeReplaced(
+            int brokerId, PartitionRegistration partition, MetadataImage image, PartitionRules rules) {
+        List<Integer> others =
+                partition.replicas().stream().filter(id -> id != brokerId).toList();
+        return others.stream().anyMatch(partition.isr()::contains)
+                || others.stream().filter(partition.elr()::contains).anyMatch(image.cluster()::isActive)
+                || (rules.mode() != LeaderElector.Mode.UNCLEAN
+                        && !others.isEmpty()
+                        && others.stream().allMatch(image.cluster()::isActive));
     }
 }

@@ -389,6 +389,8 @@ class BrokerOperationsTest {
         assertThat(partition(image[0]).isr()).containsExactlyInAnyOrder(0, 1);
 
         MetadataImage[] alone = {withPartition(TestImages.withBrokers(2), 0, List.of(0), 0, 1)};
+        alone[0] = TestImages.apply(
+                alone[0], new FenceBroker(SETTINGS).plan(alone[0], 1, 101).records());
         assertThat(assign(alone, assignment(PartitionRegistration.LOST, TOPIC, 0)))
                 .isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(partition(alone[0]).leader()).isZero();

@@ -3,6 +3,7 @@ package io.moldau.metadata.controller.op;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.metadata.controller.BrokerHeartbeats;
 import io.moldau.metadata.controller.BrokerProcesses;
@@ -16,15 +17,21 @@ import io.moldau.metadata.message.ReplicaPosition;
 import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.LogPosition.EpochEnd;
 import io.moldau.metadata.partition.PartitionRegistration;
+import io.moldau.metadata.record.ConfigRecord;
 import io.moldau.metadata.record.MetadataRecords;
+import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
+import io.moldau.metadata.record.ReplicaList;
 import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
+import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Three replicas go down one after the other, broker 0 last, and come back with more or less of their data.
 class LostReplicasTest {
@@ -152,6 +159,79 @@ class LostReplicasTest {
         report(2, new EpochEnd(0, 50));
 
         assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    private short reportCorruptLog(int broker) {
+        var topic = new AssignReplicasToDirsRequestData.TopicData().setTopicId(TOPIC);
+        topic.partitions().add(new AssignReplicasToDirsRequestData.PartitionData());
+        var directory = new AssignReplicasToDirsRequestData.DirectoryData().setId(PartitionRegistration.LOST);
+        directory.topics().add(topic);
+        var request = new AssignReplicasToDirsRequestData()
+                .setBrokerId(broker)
+                .setBrokerEpoch(
+                        Objects.requireNonNull(image.cluster().broker(broker)).epoch());
+        request.directories().add(directory);
+        var result = new AssignReplicasToDirs(SETTINGS).plan(image, request);
+        image = TestImages.apply(image, result.records());
+        return result.response()
+                .directories()
+                .getFirst()
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .errorCode();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 50, 1", "true, 49, -1", "false, 50, 1", "false, 49, -1"})
+    void aCorruptLeaderIsReplacedOnlyByALogWithItsRecords(boolean eligibleLeaders, long otherEnd, int elected) {
+        allGoDown(eligibleLeaders);
+        start(0, killed(0), 50);
+        start(1, killed(1), otherEnd);
+        assertThat(reportCorruptLog(0)).as("while broker 2 cannot report").isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
+        start(2, killed(2), 10);
+
+        assertThat(reportCorruptLog(0)).isZero();
+        repeatReports();
+
+        assertThat(partition().leader()).isEqualTo(elected);
+    }
+
+    @Test
+    void aCorruptLeaderStaysIfAnUncleanElectionWouldFollow() {
+        allGoDown(true);
+        List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
+        var unclean = ConfigRecord.newBuilder()
+                .setResourceType(2)
+                .setResourceName("t")
+                .setName("unclean.leader.election.enable")
+                .setValue("true");
+        image = TestImages.apply(image, List.of(MetadataRecords.of(unclean.build())));
+
+        assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
+    }
+
+    @Test
+    void aCorruptLeaderYieldsToARunningEligibleLeader() {
+        allGoDown(true);
+        var eligible = PartitionChangeRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(TOPIC))
+                .setEligibleLeaderReplicas(ReplicaList.newBuilder().addIds(0).addIds(1));
+        var minIsr = ConfigRecord.newBuilder()
+                .setResourceType(2)
+                .setResourceName("t")
+                .setName("min.insync.replicas")
+                .setValue("2");
+        image = TestImages.apply(
+                image, List.of(MetadataRecords.of(minIsr.build()), MetadataRecords.of(eligible.build())));
+        start(0, killed(0), 50);
+        start(1, killed(1), 50);
+        assertThat(partition().isr()).containsExactly(0);
+
+        assertThat(reportCorruptLog(0)).isZero();
+
+        assertThat(partition().leader()).isOne();
     }
 
     @Test
