@@ -406,6 +406,7 @@ final class LogHome {
 
     /// The log's directory is about to be given up.
     void beforeDeletion() throws IOException {
+        OutOfDescriptorsException.checkBeforeRename(storage, directory());
         place.journal().beforeDeletion(log);
     }
 }

@@ -100,6 +100,32 @@ class FewDescriptorsTest {
     }
 
     @Test
+    void aDeletionOrUndeleteWithoutADescriptorFailsAlone() {
+        var time = new MockTime();
+        var disk = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(refusing(disk, () -> scarce), Path.of("/data"), time);
+        var dirs = fixture.dirs();
+        TopicPartition partition = LogFixture.PARTITION.topicPartition();
+        fixture.append(fixture.batch(3));
+        List<Runnable> steps = List.of(
+                () -> dirs.trash().add(partition),
+                () -> assertThat(dirs.getOrCreate(LogFixture.PARTITION, LogConfig.DEFAULTS)
+                                .logEndOffset())
+                        .isEqualTo(3),
+                () -> dirs.delete(partition));
+
+        for (Runnable step : steps) {
+            scarce = true;
+            assertThat(succeeds(step)).isFalse();
+            scarce = false;
+            step.run();
+        }
+
+        assertThat(dirs.directories()).allMatch(LogDirState.Online.class::isInstance);
+        assertThat(dirs.get(partition)).isNull();
+    }
+
+    @Test
     void aResponseEndsWhenItHoldsHalfOfTheDescriptors(@TempDir Path directory) {
         var budget = new DescriptorBudget(20, 0);
         var storage = new NioLogStorage(new OpenFiles(budget, Runnable::run, Duration.ZERO));

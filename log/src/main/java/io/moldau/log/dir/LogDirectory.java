@@ -337,6 +337,7 @@ final class LogDirectory implements LogJournal {
     LogSummary rename(PartitionLog log, @Nullable LogSummary closed, TopicPartition name) {
         var from = log.topicPartition();
         try {
+            OutOfDescriptorsException.checkBeforeRename(storage, log.directory());
             space.withRoom(() -> {
                 if (closed != null) {
                     openJournal().saved(from, closed);

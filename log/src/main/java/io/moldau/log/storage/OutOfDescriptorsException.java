@@ -33,4 +33,12 @@ public final class OutOfDescriptorsException extends IOException {
     public ApiException asApiException() {
         return new ApiException(Errors.KAFKA_STORAGE_ERROR, String.valueOf(getMessage()), this);
     }
+
+    /// Fails while nothing has changed yet if no descriptor is available. The fsync after the rename of this folder
+    /// needs one, and cannot fail without taking the log directory offline.
+    public static void checkBeforeRename(LogStorage storage, Path folder) throws IOException {
+        if (storage.isDirectory(folder)) {
+            storage.list(folder);
+        }
+    }
 }
