@@ -19,8 +19,10 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Brokers are drained, removed and stopped by the commands, under acks=all load.
@@ -28,6 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DrainIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
+
+    /// While clients are slow the balancer lowers its rate to a sixteenth, at which the moves take up to ten minutes.
+    private static final Duration SLOWEST_DRAIN = Duration.ofMinutes(10);
+
     private static final String TOPIC = "orders";
     private static final String BULK = "bulk";
     private static final int PARTITIONS = 12;
@@ -51,6 +57,7 @@ class DrainIT {
     }
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aDrainEndsThroughAControllerFailover() throws Exception {
         var plan = ClusterPlan.of(Subject.MOLDAU, folder)
                 .controllers(101, 102, 103)
@@ -69,7 +76,8 @@ class DrainIT {
             try (var load = new PacedLoad(cluster.bootstrap(), TOPIC, PARTITIONS);
                     var isr = new IsrWatch(cluster.view(), TOPIC, 3)) {
                 load.awaitProgress();
-                Future<Ran> drain = threads.submit(() -> run(cluster, "brokers drain 4"));
+                Future<Ran> drain = threads.submit(
+                        () -> Ran.moldau(SLOWEST_DRAIN, "brokers", "drain", "4", "-b", cluster.bootstrap()));
                 cluster.await(
                         "a running move",
                         SOON,

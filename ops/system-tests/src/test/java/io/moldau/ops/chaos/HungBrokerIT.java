@@ -8,7 +8,6 @@ import io.moldau.ops.chaos.cluster.NodeHandle;
 import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.ops.safety.TextClients;
 import io.moldau.ops.upgrade.PacedLoad;
-import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
 import java.nio.file.Path;
@@ -74,7 +73,7 @@ class HungBrokerIT {
             long start = System.nanoTime();
             try {
                 var written = producer.send(record);
-                Await.until("the write without broker " + victim.id(), Duration.ofSeconds(20), written::isDone);
+                cluster.await("the write without broker " + victim.id(), Duration.ofSeconds(20), written::isDone);
                 written.get();
                 return Duration.ofNanos(System.nanoTime() - start);
             } finally {

@@ -22,9 +22,14 @@ public record Ran(int status, String output) {
 
     /// Runs our launcher with these words.
     public static Ran moldau(String... words) throws IOException, InterruptedException {
+        return moldau(PATIENCE, words);
+    }
+
+    /// For a command that waits for long work.
+    public static Ran moldau(Duration patience, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(NodeProcess.launcher().toString()));
         command.addAll(List.of(words));
-        return of(new ProcessBuilder(command), "");
+        return of(new ProcessBuilder(command), "", patience);
     }
 
     /// Runs a command that asks a cluster. The short form does so in this process, which saves the start of a JVM.
@@ -40,6 +45,11 @@ public record Ran(int status, String output) {
 
     /// Runs a program and gives it the input. One that does not end is killed, and fails the test with what it said.
     public static Ran of(ProcessBuilder program, String input) throws IOException, InterruptedException {
+        return of(program, input, PATIENCE);
+    }
+
+    private static Ran of(ProcessBuilder program, String input, Duration patience)
+            throws IOException, InterruptedException {
         Path in = Files.createTempFile("program", ".in");
         Path out = Files.createTempFile("program", ".out");
         try {
@@ -48,7 +58,7 @@ public record Ran(int status, String output) {
                     .redirectErrorStream(true)
                     .redirectOutput(out.toFile())
                     .start();
-            boolean ended = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            boolean ended = process.waitFor(patience.toSeconds(), TimeUnit.SECONDS);
             if (!ended) {
                 process.destroyForcibly().waitFor();
             }
