@@ -642,19 +642,18 @@ public final class LogLoader {
     }
 
     private LeaderEpochHistory epochsFromBatches(List<LogSegment> first, int endInLast) throws IOException {
-        var epochs = LeaderEpochHistory.EMPTY;
+        var runs = new EpochRuns();
         for (var segment : first) {
             var header = new BatchHeader(segment.file(), scratch);
             int end = segment == first.getLast() ? endInLast : segment.sizeInBytes();
             int position = 0;
             while (header.moveTo(position, end)) {
-                if (header.leaderEpoch() > epochs.latestEpoch()) {
-                    epochs = epochs.assign(header.leaderEpoch(), header.baseOffset());
-                }
+                runs.add(header.leaderEpoch(), header.baseOffset());
                 position = header.nextPosition();
             }
         }
-        return epochs;
+        var digest = known.digest();
+        return runs.history(it -> digest != null && digest.matches(it, known.soundUpTo()));
     }
 
     /// Whether the transaction indexes say what they said when it was written down; if that is not

@@ -189,6 +189,28 @@ class CrashRecoveryTest {
         assertThat(storage.readAll(index)).startsWith(Arrays.copyOf(written, entryBytes));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 256", "1, 256", "2, 256", "3, 256", "4, 256", "5, 256", "0, 1", "3, 1", "3, -1", "5, 1"})
+    void aCorruptEpochOfOneBatchDoesNotEnterTheRebuiltHistory(int corruptBatch, int wrongEpoch) throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int epoch : List.of(2, 2, 2, 5, 5, 5)) {
+            fixture.log().appendAsLeader(fixture.batch(1), epoch, AppendOrigin.CLIENT, time.milliseconds());
+        }
+        var history = fixture.log().leaderEpochs();
+        fixture.dirs().close();
+        var bytes = ByteBuffer.wrap(storage.readAll(SEGMENT));
+        int position = 0;
+        for (int i = 0; i < corruptBatch; i++) {
+            position += RecordBatch.at(bytes.slice(position, bytes.limit() - position))
+                    .sizeInBytes();
+        }
+        bytes.putInt(position + RecordBatch.PARTITION_LEADER_EPOCH_OFFSET, wrongEpoch);
+        storage.overwrite(SEGMENT, bytes.array());
+        storage.delete(SEGMENT.resolveSibling("leader-epoch-checkpoint"));
+
+        assertThat(fixture.reopen().leaderEpochs()).isEqualTo(history);
+    }
+
     @Test
     void cutsALastBatchWithAnyByteDamaged() throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
