@@ -145,7 +145,9 @@ public final class Explanation {
             causes.add(Finding.problem(
                     "no replica is known to have every acknowledged record, after a power loss or a replaced or restored disk",
                     "Start all of brokers " + ids(partition.replicas())
-                            + " with their data: the longest log is elected once all have reported."));
+                            + " with their data: the longest log is elected once all have reported. If all are running,"
+                            + " one of their logs may be corrupt: restore its files and restart that broker, as an"
+                            + " unclean election would lose the records that only it has."));
             partition.replicas().stream()
                     .filter(id -> !picture.serves(id))
                     .map(id -> whyAbsent(picture, id, partition))
