@@ -8,6 +8,7 @@ import io.moldau.ops.chaos.cluster.Subject;
 import io.moldau.testing.Await;
 import io.moldau.testing.Part;
 import io.moldau.testing.RunsIn;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The complete replicas of a partition outlive an empty one and a reassignment.
 @Timeout(600)
@@ -47,6 +50,26 @@ class LostReplicasIT {
 
             drill.launch(1, 2, 3);
             drill.awaitReady(1, 2, 3);
+            drill.awaitInSync(TOPIC, 3);
+
+            drill.assertKept(TOPIC);
+            assertThat(drill.segment(3, TOPIC)).hasSameBinaryContentAs(drill.segment(1, TOPIC));
+        }
+    }
+
+    /// With 2 another replica is an eligible leader. With 1 only the reports show that the others are complete.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theLastToStopYieldsIfItsLogIsCorrupt(int minInSync) throws Exception {
+        try (var drill = start(minInSync)) {
+            drill.write(TOPIC, 1, 2, 3);
+            drill.cluster().brokers().forEach(NodeHandle::stop);
+            Files.write(drill.segment(3, TOPIC), new byte[30]);
+
+            drill.launch(3);
+            drill.awaitReady(3);
+            drill.launch(1, 2);
+            drill.awaitReady(1, 2);
             drill.awaitInSync(TOPIC, 3);
 
             drill.assertKept(TOPIC);
