@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -68,7 +69,7 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
     private final Set<TopicPartition> withoutLog = ConcurrentHashMap.newKeySet();
 
     // Owned by the mailbox.
-    private final Map<Key, Uuid> wanted = new LinkedHashMap<>();
+    private final SequencedMap<Key, Uuid> wanted = new LinkedHashMap<>();
     private boolean waiting;
     private boolean closed;
 
@@ -243,6 +244,13 @@ public final class DirectoryAssignments implements MetadataPublisher, AutoClosea
                     .partitions()
                     .add(new PartitionData().setPartitionIndex(it.getKey().partition()));
         });
+        if (wanted.size() > MOST_PER_REQUEST) {
+            // Those that the controller keeps refusing must not starve the others.
+            for (int i = 0; i < MOST_PER_REQUEST; i++) {
+                var sent = wanted.pollFirstEntry();
+                wanted.putLast(sent.getKey(), sent.getValue());
+            }
+        }
         return request;
     }
 

@@ -228,6 +228,20 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                             + " --confirm' goes on without it and loses the records that it alone has.");
             return;
         }
+        for (var partition : waiting) {
+            if (logs.get(partition.getKey().topicPartition()) instanceof PartitionLog log
+                    && log.refusal() != null
+                    && !logs.missingFolders().contains(partition.getKey())) {
+                hazards.raise(
+                        Hazard.NO_COMPLETE_REPLICA,
+                        SUBJECT,
+                        "The log of " + log.topicPartition() + " on broker " + partitions.localId() + " is corrupt,"
+                                + " and no other replica is known to have its records. Restore the files in "
+                                + log.directory() + " and restart this broker. An unclean election before that loses"
+                                + " the records that only this log has. The cause: " + log.refusal());
+                return;
+            }
+        }
         TopicIdPartition example = waiting.stream()
                 .map(Map.Entry::getKey)
                 .min(Comparator.comparing(TopicIdPartition::topic).thenComparingInt(TopicIdPartition::partition))

@@ -37,6 +37,7 @@ class InheritedRecordsTest {
 
     private final MockTime time = new MockTime();
     private final SimulatedStorage storage = new SimulatedStorage(time, new Random(1));
+    private final Hazards hazards = new Hazards();
     private Durability durability = Durability.REPLICATED;
     private List<Integer> replicas = List.of(1, 2);
     private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
@@ -64,7 +65,7 @@ class InheritedRecordsTest {
                 ScarceDescriptors.refusing(storage, () -> outOfDescriptors),
                 time,
                 () -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
-        leaderless = new LeaderlessReplicas(local.partitions, local.logs, new Hazards(), () -> {}, Runnable::run);
+        leaderless = new LeaderlessReplicas(local.partitions, local.logs, hazards, () -> {}, Runnable::run);
         local.publishers.add(leaderless);
         local.createTopic(TOPIC);
     }
@@ -166,6 +167,9 @@ class InheritedRecordsTest {
         stop();
         startWithSegment(new byte[10]);
         assertThat(entries()).containsExactly("2:2", "4:2");
+        assertThat(hazards.all())
+                .singleElement()
+                .satisfies(it -> assertThat(it.text()).contains("t-0 on broker 1 is corrupt"));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.moldau.wire.message.AssignReplicasToDirsRequestData;
 import io.moldau.wire.message.AssignReplicasToDirsResponseData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A broker tells in which of its log directories it has put replicas (KIP-858). A replica in a
@@ -107,10 +108,15 @@ public final class AssignReplicasToDirs {
             int brokerId, PartitionRegistration partition, MetadataImage image, PartitionRules rules) {
         List<Integer> others =
                 partition.replicas().stream().filter(id -> id != brokerId).toList();
+        Predicate<Integer> mayLead =
+                id -> image.cluster().isActive(id) && rules.directories().isOnline(id, partition.directory(id));
+        // A replica that is being copied again reports too, but one in a failed directory never does.
+        Predicate<Integer> willReport = mayLead.or(
+                id -> image.cluster().isActive(id) && partition.directory(id).equals(PartitionRegistration.LOST));
         return others.stream().anyMatch(partition.isr()::contains)
-                || others.stream().filter(partition.elr()::contains).anyMatch(image.cluster()::isActive)
+                || others.stream().filter(partition.elr()::contains).anyMatch(mayLead)
                 || (rules.mode() != LeaderElector.Mode.UNCLEAN
                         && !others.isEmpty()
-                        && others.stream().allMatch(image.cluster()::isActive));
+                        && others.stream().allMatch(willReport));
     }
 }

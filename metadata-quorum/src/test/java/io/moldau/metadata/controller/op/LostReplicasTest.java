@@ -18,6 +18,7 @@ import io.moldau.metadata.message.RunEvidence;
 import io.moldau.metadata.partition.LogPosition.EpochEnd;
 import io.moldau.metadata.partition.PartitionRegistration;
 import io.moldau.metadata.record.ConfigRecord;
+import io.moldau.metadata.record.DirectoryList;
 import io.moldau.metadata.record.MetadataRecords;
 import io.moldau.metadata.record.PartitionChangeRecord;
 import io.moldau.metadata.record.PartitionRecord;
@@ -208,6 +209,19 @@ class LostReplicasTest {
                 .setName("unclean.leader.election.enable")
                 .setValue("true");
         image = TestImages.apply(image, List.of(MetadataRecords.of(unclean.build())));
+
+        assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
+    }
+
+    @Test
+    void aCorruptLeaderStaysIfAnotherReplicaIsInAFailedDirectory() {
+        allGoDown(true);
+        List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
+        var failed = PartitionChangeRecord.newBuilder()
+                .setTopicId(MetadataRecords.id(TOPIC))
+                .setDirectories(DirectoryList.newBuilder()
+                        .addAllIds(MetadataRecords.ids(List.of(new Uuid(60, 0), new Uuid(60, 1), new Uuid(61, 7)))));
+        image = TestImages.apply(image, List.of(MetadataRecords.of(failed.build())));
 
         assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
     }
