@@ -653,7 +653,7 @@ public final class LogLoader {
             }
         }
         var digest = known.digest();
-        return runs.history(it -> digest != null && digest.matches(it, known.soundUpTo()));
+        return runs.history(it -> digest == null || digest.matches(it, known.soundUpTo()));
     }
 
     /// Whether the transaction indexes say what they said when it was written down; if that is not

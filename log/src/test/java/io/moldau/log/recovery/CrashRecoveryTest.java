@@ -190,10 +190,13 @@ class CrashRecoveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 256", "1, 256", "2, 256", "3, 256", "4, 256", "5, 256", "0, 1", "3, 1", "3, -1", "5, 1"})
+    @CsvSource({
+        "0, 256", "1, 256", "2, 256", "3, 256", "4, 256", "5, 256", "0, 1", "3, 1", "3, -1", "5, 1", "6, 264", "6, 9",
+        "7, 4", "7, 13"
+    })
     void aCorruptEpochOfOneBatchDoesNotEnterTheRebuiltHistory(int corruptBatch, int wrongEpoch) throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
-        for (int epoch : List.of(2, 2, 2, 5, 5, 5)) {
+        for (int epoch : List.of(2, 2, 2, 5, 5, 5, 8, 12)) {
             fixture.log().appendAsLeader(fixture.batch(1), epoch, AppendOrigin.CLIENT, time.milliseconds());
         }
         var history = fixture.log().leaderEpochs();
