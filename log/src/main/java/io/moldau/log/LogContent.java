@@ -355,22 +355,22 @@ final class LogContent {
 
     /// See [PartitionLog#preloadEpochs].
     void preloadEpochs() {
-        lock();
+        if (knowsRecordEpochs() || home.isRetired()) {
+            return;
+        }
+        var digest = opening.digest();
         try {
-            if (knowsRecordEpochs() || home.isRetired()) {
-                return;
-            }
-            var digest = opening.digest();
-            boolean preloaded = viewKnown
+            // Without the lock, so that a hung read holds up no other thread.
+            if (viewKnown
                     && digest != null
-                    && epochs.preload(digest, state.view().logEndOffset());
-            if (!preloaded && refusal == null) {
-                ensureOpen();
+                    && epochs.preload(digest, state.view().logEndOffset())) {
+                return;
             }
         } catch (IOException e) {
             throw home.unlessFull(e);
-        } finally {
-            unlock();
+        }
+        if (refusal == null) {
+            opened();
         }
     }
 

@@ -5,6 +5,7 @@ import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.recovery.LogDigest;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The leader epochs of a log, and the file beside its segments that remembers them.
@@ -64,7 +65,7 @@ final class LogEpochs {
         pending = epoch;
     }
 
-    /// Takes the history of a cleanly closed log from its file.
+    /// Takes the history of a cleanly closed log from its file. Needs no lock.
     ///
     /// @return false if the file is missing, corrupt or does not match the log
     boolean preload(LogDigest digest, long logEndOffset) throws IOException {
@@ -83,10 +84,9 @@ final class LogEpochs {
         return preloaded != null;
     }
 
-    /// Empty before the files are opened, unless [#preload] succeeded.
-    LeaderEpochHistory known() {
-        var early = preloaded;
-        return early == null ? history : early;
+    /// What [#preload] has read, or nothing. Outdated once the files are opened.
+    LeaderEpochHistory preloaded() {
+        return Objects.requireNonNullElse(preloaded, LeaderEpochHistory.EMPTY);
     }
 
     /// The files were opened.
@@ -95,7 +95,6 @@ final class LogEpochs {
     /// @param differs whether the file says something else
     void loaded(LeaderEpochHistory loaded, int ledEpoch, boolean differs, long logEndOffset) {
         history = loaded;
-        preloaded = null;
         led = ledEpoch < 0 ? null : new LeaderEpochHistory.Entry(ledEpoch, logEndOffset);
         changed = differs;
         if (pending >= 0) {

@@ -441,7 +441,9 @@ public final class PartitionLog implements ScrubbedLog {
 
     /// The epochs that have records. Reads no file, and so is empty unless [#knowsRecordEpochs].
     public LeaderEpochHistory recordEpochs() {
-        return epochs.known().truncateFromEnd(content.state().view().logEndOffset());
+        var state = content.state();
+        return (state.open() ? epochs.history() : epochs.preloaded())
+                .truncateFromEnd(state.view().logEndOffset());
     }
 
     /// The latest of [#recordEpochs].

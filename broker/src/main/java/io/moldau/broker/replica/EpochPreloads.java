@@ -3,10 +3,17 @@ package io.moldau.broker.replica;
 import io.moldau.common.ApiException;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.storage.StorageException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,47 +22,67 @@ final class EpochPreloads {
 
     private static final Logger LOG = LoggerFactory.getLogger(EpochPreloads.class);
 
+    private static final long MAX_WAIT_MS = 2_000;
+
     private final Executor background;
+    private final Executor awaited;
     private final Runnable sendHeartbeat;
-    private final AtomicBoolean reading = new AtomicBoolean();
+
+    /// The log directories that are being read. Each takes one thread, so a hung one does not delay the others.
+    private final Set<Path> reading = ConcurrentHashMap.newKeySet();
 
     /// @param background may wait for the disk
-    EpochPreloads(Executor background, Runnable sendHeartbeat) {
+    /// @param awaited likewise, for work that its submitter waits for
+    EpochPreloads(Executor background, Executor awaited, Runnable sendHeartbeat) {
         this.background = background;
+        this.awaited = awaited;
         this.sendHeartbeat = sendHeartbeat;
     }
 
-    /// On the calling thread, so that the first report is not late for an unclean election. It stops at the first
-    /// failure, because each read may wait long for a file descriptor.
+    /// Waits for a short time, so that the first report is not late for an unclean election.
     void readNow(List<PartitionLog> logs) {
-        for (PartitionLog log : logs) {
-            if (!read(log)) {
-                return;
-            }
-        }
-    }
-
-    /// Does nothing while an earlier call is still reading.
-    void readLater(List<PartitionLog> logs) {
-        if (logs.isEmpty() || !reading.compareAndSet(false, true)) {
-            return;
-        }
         try {
-            background.execute(() -> readAll(logs));
-        } catch (RejectedExecutionException e) {
-            reading.set(false);
-            LOG.debug("Reading leader epochs is postponed reason={}", e.toString());
+            if (!start(logs, awaited).await(MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                LOG.info("Reading leader epochs continues in the background logs={}", logs.size());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private void readAll(List<PartitionLog> logs) {
+    void readLater(List<PartitionLog> logs) {
+        start(logs, background);
+    }
+
+    /// Skips the directories that an earlier call is still reading.
+    private CountDownLatch start(List<PartitionLog> logs, Executor executor) {
+        Map<Path, List<PartitionLog>> byDirectory =
+                logs.stream().collect(Collectors.groupingBy(PartitionLog::logDir, TreeMap::new, Collectors.toList()));
+        byDirectory.keySet().removeIf(directory -> !reading.add(directory));
+        var done = new CountDownLatch(byDirectory.size());
+        byDirectory.forEach((directory, ofDirectory) -> {
+            Runnable finish = () -> {
+                reading.remove(directory);
+                done.countDown();
+            };
+            try {
+                executor.execute(() -> readAll(ofDirectory, finish));
+            } catch (RejectedExecutionException e) {
+                finish.run();
+                LOG.debug("Reading leader epochs is postponed reason={}", e.toString());
+            }
+        });
+        return done;
+    }
+
+    private void readAll(List<PartitionLog> logs, Runnable finish) {
         boolean progress = false;
         try {
             for (PartitionLog log : logs) {
                 progress |= read(log) && log.knowsRecordEpochs();
             }
         } finally {
-            reading.set(false);
+            finish.run();
         }
         if (progress) {
             sendHeartbeat.run();

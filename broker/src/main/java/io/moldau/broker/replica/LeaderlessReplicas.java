@@ -46,9 +46,15 @@ public final class LeaderlessReplicas implements MetadataPublisher {
 
     /// @param sendHeartbeat asks for a heartbeat without delay
     /// @param background may wait for the disk
+    /// @param awaited likewise, for work that the loader waits for
     public LeaderlessReplicas(
-            PartitionRegistry partitions, LogDirs logs, Hazards hazards, Runnable sendHeartbeat, Executor background) {
-        this.preloads = new EpochPreloads(background, sendHeartbeat);
+            PartitionRegistry partitions,
+            LogDirs logs,
+            Hazards hazards,
+            Runnable sendHeartbeat,
+            Executor background,
+            Executor awaited) {
+        this.preloads = new EpochPreloads(background, awaited, sendHeartbeat);
         this.partitions = partitions;
         this.logs = logs;
         this.hazards = hazards;

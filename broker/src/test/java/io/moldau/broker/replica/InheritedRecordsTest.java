@@ -20,10 +20,12 @@ import io.moldau.wire.protocol.HeapRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,7 @@ class InheritedRecordsTest {
     private List<Integer> replicas = List.of(1, 2);
     private LeaderRecoveryState recoveryState = LeaderRecoveryState.RECOVERED;
     private Uuid directory = Uuid.ZERO;
+    private Executor awaited = Runnable::run;
     private boolean outOfDescriptors;
     private LocalReplicas local;
     private LeaderlessReplicas leaderless;
@@ -65,7 +68,8 @@ class InheritedRecordsTest {
                 ScarceDescriptors.refusing(storage, () -> outOfDescriptors),
                 time,
                 () -> new TopicSettings(LogConfig.DEFAULTS, 1, durability));
-        leaderless = new LeaderlessReplicas(local.partitions, local.logs, hazards, () -> {}, Runnable::run);
+        leaderless = new LeaderlessReplicas(
+                local.partitions, local.logs, hazards, () -> {}, Runnable::run, task -> awaited.execute(task));
         local.publishers.add(leaderless);
         local.createTopic(TOPIC);
     }
@@ -187,6 +191,19 @@ class InheritedRecordsTest {
         stop();
         startWithSegment(new byte[10_000]);
         assertThat(entries()).isEmpty();
+    }
+
+    @Test
+    void aHungReadDoesNotStopTheMetadata() throws IOException {
+        commitInEpoch4();
+        var hung = new ArrayList<Runnable>();
+        awaited = hung::add;
+
+        restart(local.logs::close);
+
+        assertThat(entries()).isEmpty();
+        hung.forEach(Runnable::run);
+        assertThat(entries()).containsExactly("2:2", "4:2");
     }
 
     @Test

@@ -36,7 +36,8 @@ class LeaderlessReplicasTest {
     @BeforeEach
     void lead() throws IOException {
         local = new LocalReplicas(new SimulatedStorage(time, new Random(1)), time);
-        leaderless = new LeaderlessReplicas(local.partitions, local.logs, hazards, () -> heartbeats++, Runnable::run);
+        leaderless = new LeaderlessReplicas(
+                local.partitions, local.logs, hazards, () -> heartbeats++, Runnable::run, Runnable::run);
         local.publishers.add(leaderless);
         local.createTopic(TOPIC);
         change(1, List.of(1), List.of());

@@ -212,8 +212,13 @@ public final class ReplicaComponent implements Component {
     @Override
     public void addPublishers(Publishers publishers) {
         BrokerRegistrar registrar = storage.registrar();
-        var leaderless =
-                new LeaderlessReplicas(partitions, logs, node.hazards(), registrar::heartbeatNow, node.background());
+        var leaderless = new LeaderlessReplicas(
+                partitions,
+                logs,
+                node.hazards(),
+                registrar::heartbeatNow,
+                node.background(),
+                node.tasks().awaited());
         registrar.addToHeartbeats(leaderless::addTo);
         publishers.add(
                 Publishers.Phase.REPLICAS,
