@@ -225,7 +225,7 @@ record Scenario(
             log.retentionMs(-1);
         }
         if (WorkQueues.isIn(seed) && topic.equals(ShareStateTopic.NAME)) {
-            log.segmentBytes(Math.max(segmentBytes, WorkQueues.STATE_SEGMENT_BYTES));
+            log.segmentBytes(WorkQueues.STATE_SEGMENT_BYTES).segmentMs(WorkQueues.STATE_SEGMENT_MS);
         }
         if (isCompacted(topic)) {
             log.compact(true)

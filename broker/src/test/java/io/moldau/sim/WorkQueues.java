@@ -21,8 +21,12 @@ final class WorkQueues {
     static final int DELIVERY_LIMIT = 4;
     static final int EXPIRY_MS = 1_500;
 
-    /// The stored state of a work queue outgrows the smallest segments.
-    static final int STATE_SEGMENT_BYTES = 32 << 10;
+    /// The stored state of a work queue has up to two ranges of 20 bytes for each of 10,000 unfinished records. A node
+    /// accepts no segment size below 1 MiB.
+    static final int STATE_SEGMENT_BYTES = 1 << 20;
+
+    /// So that such segments still roll and are pruned.
+    static final long STATE_SEGMENT_MS = 1_000;
 
     private static final int KEYS = 23;
 
