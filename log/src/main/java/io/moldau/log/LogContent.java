@@ -369,8 +369,13 @@ final class LogContent {
         } catch (IOException e) {
             throw home.unlessFull(e);
         }
-        if (refusal == null) {
-            opened();
+        lock();
+        try {
+            if (refusal == null && !home.isRetired()) {
+                opened();
+            }
+        } finally {
+            unlock();
         }
     }
 

@@ -133,10 +133,10 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 continue;
             }
             if (logs.get(next.getKey().topicPartition()) instanceof PartitionLog log) {
-                if (log.refusal() == null && needsEpochs(next.getValue(), log)) {
+                if (needsEpochs(next.getValue(), log)) {
                     unread.add(log);
                     // Otherwise the report can expose a loss at an eligible leader, and must not be late for that.
-                    if (lacksCompleteReplica(next.getValue())) {
+                    if (lacksCompleteReplica(next.getValue()) && log.refusal() == null) {
                         continue;
                     }
                 }

@@ -175,7 +175,9 @@ public final class PartitionChange {
                     : reported.bestKnown(replicas, lastKnownLeader(), this::mayLead);
         }
         // An unclean election does not wait for a report.
-        IntPredicate candidate = id -> mayLead(id) && (mode == LeaderElector.Mode.UNCLEAN || !reported.awaits(id));
+        boolean waits = awaitsRunningReplicas();
+        IntPredicate candidate =
+                id -> mayLead(id) && (mode == LeaderElector.Mode.UNCLEAN || !(waits || reported.awaits(id)));
         LeaderElector.Choice choice = LeaderElector.choose(
                 new LeaderElector.Candidates(
                         partition.leader(),
@@ -190,6 +192,20 @@ public final class PartitionChange {
         return choice.unclean() && choice.leader() != best
                 ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)
                 : choice;
+    }
+
+    /// An eligible leader that replaces a corrupt log has not been compared with any other log, and may have been
+    /// restored from an older snapshot. The reports of the running replicas would show that.
+    private boolean awaitsRunningReplicas() {
+        if (!isr.isEmpty() || elr.isEmpty()) {
+            return false;
+        }
+        if (partition.hasLeader()) {
+            return directory(partition.leader()).equals(PartitionRegistration.LOST);
+        }
+        return replicas.stream().anyMatch(id -> directory(id).equals(PartitionRegistration.LOST))
+                && replicas.stream()
+                        .anyMatch(id -> mayLead(id) && reported.expected().contains(id));
     }
 
     /// While a replica counts as complete, brokers also report logs whose epochs they have not read yet. A new leader

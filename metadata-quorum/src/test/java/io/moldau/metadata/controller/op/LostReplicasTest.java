@@ -226,8 +226,7 @@ class LostReplicasTest {
         assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
     }
 
-    @Test
-    void aCorruptLeaderYieldsToARunningEligibleLeader() {
+    private void allGoDownWithBroker1Eligible() {
         allGoDown(true);
         var eligible = PartitionChangeRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(TOPIC))
@@ -239,13 +238,35 @@ class LostReplicasTest {
                 .setValue("2");
         image = TestImages.apply(
                 image, List.of(MetadataRecords.of(minIsr.build()), MetadataRecords.of(eligible.build())));
+    }
+
+    @Test
+    void aCorruptLeaderYieldsToARunningEligibleLeader() {
+        allGoDownWithBroker1Eligible();
         start(0, killed(0), 50);
         start(1, killed(1), 50);
         assertThat(partition().isr()).containsExactly(0);
 
         assertThat(reportCorruptLog(0)).isZero();
+        report(1, new EpochEnd(0, 50));
 
         assertThat(partition().leader()).isOne();
+    }
+
+    @Test
+    void aRestoredEligibleLeaderDoesNotReplaceACorruptOne() {
+        allGoDownWithBroker1Eligible();
+        start(0, killed(0), 50);
+        start(1, killed(1), 10);
+        start(2, killed(2), 50);
+
+        assertThat(reportCorruptLog(0)).isZero();
+        report(1, new EpochEnd(0, 10));
+        assertThat(partition().hasLeader()).isFalse();
+        report(2, new EpochEnd(0, 50));
+        repeatReports();
+
+        assertThat(partition().leader()).isEqualTo(2);
     }
 
     @Test
