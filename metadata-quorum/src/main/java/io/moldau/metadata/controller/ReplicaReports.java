@@ -26,7 +26,12 @@ public final class ReplicaReports {
 
     private record Key(Uuid topicId, int partition) {}
 
-    private record Report(int leaderEpoch, LogPosition position) {}
+    /// After so many heartbeats with one replica's report, a replica that is still recovering or offline is no longer
+    /// waited for, unless it counts as complete.
+    private static final int MAX_HEARTBEATS_TO_WAIT = 5;
+
+    /// @param heartbeats how many have had this report, up to [#MAX_HEARTBEATS_TO_WAIT]
+    private record Report(int leaderEpoch, LogPosition position, int heartbeats) {}
 
     /// @param sendsReports false for a broker of an older release
     private record Sender(long brokerEpoch, boolean sendsReports, Map<Key, Report> reports) {}
@@ -47,11 +52,12 @@ public final class ReplicaReports {
             var key = new Key(MetadataRecords.uuid(it.getTopicId()), it.getPartitionId());
             List<LogPosition.EpochEnd> earlier = recordEpochs.computeIfAbsent(key, _ -> new ArrayList<>(2));
             var position = new LogPosition(it.getLastEpoch(), it.getEndOffset(), it.getHighWatermark(), earlier);
-            sender.reports()
-                    .merge(
-                            key,
-                            new Report(it.getLeaderEpoch(), position),
-                            (known, next) -> next.leaderEpoch() < known.leaderEpoch() ? known : next);
+            Report known = sender.reports().get(key);
+            if (known == null || known.leaderEpoch() <= it.getLeaderEpoch()) {
+                int before = known != null && known.leaderEpoch() == it.getLeaderEpoch() ? known.heartbeats() : 0;
+                int heartbeats = Math.min(before + (earlier.isEmpty() ? 1 : 0), MAX_HEARTBEATS_TO_WAIT);
+                sender.reports().put(key, new Report(it.getLeaderEpoch(), position, heartbeats));
+            }
             if (earlier.size() < LogPosition.MAX_RECORD_EPOCHS) {
                 earlier.add(new LogPosition.EpochEnd(it.getLastEpoch(), it.getEndOffset()));
             }
@@ -75,6 +81,7 @@ public final class ReplicaReports {
         var positions = new HashMap<Integer, LogPosition>();
         var expected = new HashSet<Integer>();
         boolean olderRelease = false;
+        boolean waitedEnough = false;
         for (int id : partition.replicas()) {
             Sender sender = senders.get(id);
             BrokerRegistration broker = image.cluster().broker(id);
@@ -91,11 +98,17 @@ public final class ReplicaReports {
             int oldest = partition.leaderEpoch() - (image.cluster().isUnfenced(id) ? 0 : 1);
             if (report != null && report.leaderEpoch() >= oldest && report.leaderEpoch() <= partition.leaderEpoch()) {
                 positions.put(id, report.position());
+                waitedEnough |= report.leaderEpoch() == partition.leaderEpoch()
+                        && report.heartbeats() == MAX_HEARTBEATS_TO_WAIT;
             } else if (sender.sendsReports()) {
                 expected.add(id);
             } else {
                 olderRelease = true;
             }
+        }
+        if (waitedEnough) {
+            expected.removeIf(
+                    id -> !partition.isr().contains(id) && !partition.elr().contains(id));
         }
         return new ReportedLogs(positions, expected, olderRelease, flushed);
     }

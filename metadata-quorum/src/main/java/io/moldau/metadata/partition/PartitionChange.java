@@ -205,7 +205,7 @@ public final class PartitionChange {
         }
         return replicas.stream().anyMatch(id -> directory(id).equals(PartitionRegistration.LOST))
                 && replicas.stream()
-                        .anyMatch(id -> mayLead(id) && reported.expected().contains(id));
+                        .anyMatch(id -> active.test(id) && reported.expected().contains(id));
     }
 
     /// While a replica counts as complete, brokers also report logs whose epochs they have not read yet. A new leader

@@ -8,7 +8,8 @@ import java.util.function.IntPredicate;
 /// What the replicas of one partition without a leader have reported about their logs, and what follows from it.
 ///
 /// @param positions by broker id, valid in the partition's current leader epoch
-/// @param expected brokers that send reports and have not reported this partition yet
+/// @param expected brokers that send reports and have not reported this partition yet. One that does not count as
+///     complete is expected only for a few heartbeats
 /// @param includesOlderRelease whether a replica is on a broker whose release never reports
 /// @param flushed whether records are acknowledged only after an fsync. A leader may then lose a tail that its
 ///     followers have without having lost a committed record

@@ -248,9 +248,37 @@ class LostReplicasTest {
         assertThat(partition().isr()).containsExactly(0);
 
         assertThat(reportCorruptLog(0)).isZero();
-        report(1, new EpochEnd(0, 50));
+        repeatReports();
 
         assertThat(partition().leader()).isOne();
+    }
+
+    @Test
+    void aReplicaThatDoesNotReportDelaysTheEligibleLeaderForFiveHeartbeats() {
+        allGoDownWithBroker1Eligible();
+        List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
+        assertThat(reportCorruptLog(0)).isZero();
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(partition().hasLeader()).isFalse();
+            report(1, new EpochEnd(0, 50), new EpochEnd(0, 50));
+        }
+
+        assertThat(partition().leader()).isOne();
+    }
+
+    @Test
+    void theCorruptReplicasOwnReportExposesARestoredEligibleLeader() {
+        allGoDownWithBroker1Eligible();
+        start(0, killed(0), 50);
+        start(1, killed(1), 10);
+        assertThat(reportCorruptLog(0)).isZero();
+
+        report(1, new EpochEnd(0, 10));
+        report(0, new EpochEnd(0, 50));
+
+        assertThat(partition().hasLeader()).isFalse();
+        assertThat(partition().elr()).isEmpty();
     }
 
     @Test
