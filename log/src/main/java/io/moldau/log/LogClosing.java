@@ -85,6 +85,9 @@ final class LogClosing {
         for (int i = 0; i < segments.length; i++) {
             if (i == segments.length - 1) {
                 segments[i].finish();
+            } else if (segments[i + 1].baseOffset() <= state.view().logStartOffset()) {
+                // No flush covers deleted records, but the next start compares the size of this file.
+                segments[i].force();
             }
             segments[i].release();
         }

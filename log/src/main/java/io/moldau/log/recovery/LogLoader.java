@@ -258,7 +258,9 @@ public final class LogLoader {
                     + " the log ended at offset " + known.soundUpTo()
                     + ": one of them is missing, corrupt or belongs to another partition. " + REMEDY);
         }
+        // A deleted batch counts as flushed, although it may never have reached the disk.
         if (digest.lastBatchPosition() >= 0
+                && known.logStartOffset() < known.soundUpTo()
                 && active.get().crcAt(digest.lastBatchPosition(), scratch) != digest.lastBatchCrc()) {
             throw new CorruptLogException("'" + active.get().path() + "' does not have the batch at byte "
                     + digest.lastBatchPosition() + " that ended the log at offset " + known.soundUpTo()

@@ -214,6 +214,42 @@ class CrashRecoveryTest {
         assertThat(fixture.reopen().leaderEpochs()).isEqualTo(history);
     }
 
+    /// Deleted records count as flushed, although they may never have reached the disk.
+    @Seeds(count = 150)
+    void deletedRecordsMayBeLostInAPowerCut(long seed) {
+        var random = new Random(seed);
+        var disk = new SimulatedStorage(time, random);
+        var fixture = new LogFixture(disk, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            if (random.nextInt(3) == 0) {
+                fixture.log().roll();
+            }
+            fixture.append(fixture.batch(1));
+        }
+        long end = fixture.log().logEndOffset();
+        fixture.log().setHighWatermark(end);
+        long start = end - random.nextInt(4) / 3;
+        fixture.log().advanceLogStartOffset(start);
+        if (random.nextBoolean()) {
+            fixture.dirs().checkpoint();
+        } else {
+            fixture.dirs().close();
+        }
+        var losses = SimulatedStorage.Unforced.values();
+        disk.cutPower(losses[random.nextInt(losses.length)]);
+
+        var log = fixture.reopen();
+
+        log.open();
+        assertThat(log.logStartOffset()).isEqualTo(start);
+        assertThat(log.logEndOffset()).isBetween(start, end);
+        long next = log.logEndOffset();
+        fixture.append(fixture.batch(1));
+        assertThat(LogFixture.records(log)).hasSize((int) (next + 1 - start));
+    }
+
     @Test
     void cutsALastBatchWithAnyByteDamaged() throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
