@@ -203,9 +203,12 @@ public final class PartitionChange {
         if (partition.hasLeader()) {
             return directory(partition.leader()).equals(PartitionRegistration.LOST);
         }
+        // Eligible leaders are expected without a time limit, so none waits for another.
         return replicas.stream().anyMatch(id -> directory(id).equals(PartitionRegistration.LOST))
                 && replicas.stream()
-                        .anyMatch(id -> active.test(id) && reported.expected().contains(id));
+                        .anyMatch(id -> active.test(id)
+                                && !elr.contains(id)
+                                && reported.expected().contains(id));
     }
 
     /// While a replica counts as complete, brokers also report logs whose epochs they have not read yet. A new leader

@@ -33,6 +33,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three replicas go down one after the other, broker 0 last, and come back with more or less of their data.
 class LostReplicasTest {
@@ -226,11 +227,11 @@ class LostReplicasTest {
         assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
     }
 
-    private void allGoDownWithBroker1Eligible() {
+    private void allGoDownWithEligible(Integer... brokers) {
         allGoDown(true);
         var eligible = PartitionChangeRecord.newBuilder()
                 .setTopicId(MetadataRecords.id(TOPIC))
-                .setEligibleLeaderReplicas(ReplicaList.newBuilder().addIds(0).addIds(1));
+                .setEligibleLeaderReplicas(ReplicaList.newBuilder().addAllIds(List.of(brokers)));
         var minIsr = ConfigRecord.newBuilder()
                 .setResourceType(2)
                 .setResourceName("t")
@@ -242,7 +243,7 @@ class LostReplicasTest {
 
     @Test
     void aCorruptLeaderYieldsToARunningEligibleLeader() {
-        allGoDownWithBroker1Eligible();
+        allGoDownWithEligible(0, 1);
         start(0, killed(0), 50);
         start(1, killed(1), 50);
         assertThat(partition().isr()).containsExactly(0);
@@ -253,9 +254,10 @@ class LostReplicasTest {
         assertThat(partition().leader()).isOne();
     }
 
-    @Test
-    void aReplicaThatDoesNotReportDelaysTheEligibleLeaderForFiveHeartbeats() {
-        allGoDownWithBroker1Eligible();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatDoesNotReportDelaysTheEligibleLeaderForFiveHeartbeats(boolean itIsEligible) {
+        allGoDownWithEligible(itIsEligible ? new Integer[] {0, 1, 2} : new Integer[] {0, 1});
         List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
         assertThat(reportCorruptLog(0)).isZero();
 
@@ -269,7 +271,7 @@ class LostReplicasTest {
 
     @Test
     void theCorruptReplicasOwnReportExposesARestoredEligibleLeader() {
-        allGoDownWithBroker1Eligible();
+        allGoDownWithEligible(0, 1);
         start(0, killed(0), 50);
         start(1, killed(1), 10);
         assertThat(reportCorruptLog(0)).isZero();
@@ -283,7 +285,7 @@ class LostReplicasTest {
 
     @Test
     void aRestoredEligibleLeaderDoesNotReplaceACorruptOne() {
-        allGoDownWithBroker1Eligible();
+        allGoDownWithEligible(0, 1);
         start(0, killed(0), 50);
         start(1, killed(1), 10);
         start(2, killed(2), 50);
