@@ -86,7 +86,7 @@ final class LogClosing {
             if (i == segments.length - 1) {
                 segments[i].finish();
             } else if (segments[i + 1].baseOffset() <= state.view().logStartOffset()) {
-                // No flush covers deleted records, but the next start compares the size of this file.
+                // A crash can bring back a segment that retention dropped unflushed. The next start compares its size.
                 segments[i].force();
             }
             segments[i].release();

@@ -83,8 +83,8 @@ final class LogContent {
 
     private static LogView placeholder(LogSummary summary) {
         long start = summary.opening().logStartOffset();
-        long recoveryPoint = Math.max(summary.recoveryPoint(), start);
-        return new LogView(start, recoveryPoint, recoveryPoint, -1, Long.MAX_VALUE, 0, start);
+        long recoveryPoint = summary.recoveryPoint();
+        return new LogView(start, Math.max(recoveryPoint, start), recoveryPoint, -1, Long.MAX_VALUE, 0, start);
     }
 
     // ---- the lock
@@ -185,7 +185,10 @@ final class LogContent {
             home.noteUnsaved();
             home.lookForDirectory();
         }
-        long recoveryPoint = Math.clamp(before.recoveryPoint(), loaded.logStartOffset(), loaded.logEndOffset());
+        long firstStored = loaded.segments().isEmpty()
+                ? loaded.logStartOffset()
+                : loaded.segments().getFirst().baseOffset();
+        long recoveryPoint = Math.clamp(before.recoveryPoint(), firstStored, loaded.logEndOffset());
         // Names that the process before this one made may not be durable either.
         flush.recoveredUpTo(recoveryPoint);
         flush.namesChanged();
@@ -300,11 +303,13 @@ final class LogContent {
 
     /// The log has these segments and begins at that offset: what lies below cannot be read any more.
     void beginAt(long logStartOffset, LogSegment[] segments) {
-        flush.beginAt(logStartOffset);
+        // Deleted records still need an fsync while their file is a part of the log: a start reads through them.
+        long firstStored = segments.length == 0 ? logStartOffset : segments[0].baseOffset();
+        flush.beginAt(firstStored);
         epochs.beginAt(logStartOffset);
         producers.noteTransactions(logStartOffset);
         var view = state.view();
-        publish(segments, logStartOffset, view.logEndOffset(), Math.max(view.recoveryPoint(), logStartOffset));
+        publish(segments, logStartOffset, view.logEndOffset(), Math.max(view.recoveryPoint(), firstStored));
     }
 
     /// Everything below the offset is durable.

@@ -158,7 +158,7 @@ final class LogFlush {
         unsyncedFiles.clear();
     }
 
-    /// The log is empty and begins there, or nothing below it counts any more.
+    /// The log's first segment begins there.
     void beginAt(long offset) {
         flushedUpTo = Math.max(flushedUpTo, offset);
     }

@@ -15,6 +15,7 @@ final class LogRetention {
     private final LogHome home;
     private final LogContent content;
     private final LogSettings settings;
+    private final LogFlush flush;
     private final ReadGuard guard;
     private final ActiveSegment activeSegment;
     private final DoomedSegments doomed;
@@ -25,6 +26,7 @@ final class LogRetention {
             LogHome home,
             LogContent content,
             LogSettings settings,
+            LogFlush flush,
             ReadGuard guard,
             ActiveSegment activeSegment,
             DoomedSegments doomed,
@@ -32,6 +34,7 @@ final class LogRetention {
         this.home = home;
         this.content = content;
         this.settings = settings;
+        this.flush = flush;
         this.guard = guard;
         this.activeSegment = activeSegment;
         this.doomed = doomed;
@@ -148,6 +151,11 @@ final class LogRetention {
             home.beforeChange();
             long start = Math.max(view.localLogStartOffset(), segments[count].baseOffset());
             long word = home.logStartMoved(start);
+            if (flush.flushedUpTo() < segments[count].baseOffset()) {
+                // Else a power loss could bring these segments back torn, and recovery would truncate the log there,
+                // with all that was flushed after them.
+                home.settle(word);
+            }
             content.beginAt(start, Arrays.copyOfRange(segments, count, segments.length));
             guard.gone(List.of(segments).subList(0, count));
             for (int i = 0; i < count; i++) {

@@ -127,6 +127,7 @@ public final class LogLoader {
     private LoadedLog settle() throws IOException {
         PartitionMetadataFile.check(storage, directory, topicId, known.gapsAreLosses());
         openSegments();
+        restoreEmptyActiveSegment();
         var gaps = new GapCheck(storage, directory, known, segments, scratch);
         refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
@@ -258,7 +259,7 @@ public final class LogLoader {
                     + " the log ended at offset " + known.soundUpTo()
                     + ": one of them is missing, corrupt or belongs to another partition. " + REMEDY);
         }
-        // A deleted batch counts as flushed, although it may never have reached the disk.
+        // Earlier releases counted a deleted batch as flushed, although it may never have reached the disk.
         if (digest.lastBatchPosition() >= 0
                 && known.logStartOffset() < known.soundUpTo()
                 && active.get().crcAt(digest.lastBatchPosition(), scratch) != digest.lastBatchCrc()) {
@@ -295,6 +296,22 @@ public final class LogLoader {
                     storage.delete(directory.resolve(name));
                 }
             }
+        }
+    }
+
+    /// A log without unflushed records is closed without an fsync if its files were never opened. A power loss can
+    /// then take an empty segment that the process before had created.
+    private void restoreEmptyActiveSegment() throws IOException {
+        var digest = known.digest();
+        if (known.clean()
+                && digest != null
+                && digest.lastBatchPosition() < 0
+                && digest.activeBaseOffset() == known.soundUpTo()
+                && !segments.isEmpty()
+                && segments.getLast().baseOffset() < digest.activeBaseOffset()
+                && segments.getLast().endOffsetIfWhole(scratch) == digest.activeBaseOffset()) {
+            segments.add(LogSegment.create(storage, directory, digest.activeBaseOffset(), nowMs));
+            namesChanged = true;
         }
     }
 
@@ -402,7 +419,7 @@ public final class LogLoader {
         return position == last.sizeInBytes() ? end : -1;
     }
 
-    /// Records before the log start may be torn for all that matters, and nobody has seen to it that they were forced.
+    /// Segments before the one with the log start are not checked, as nothing in them is read again.
     private long checkFrom() {
         return checkFrom(known);
     }
@@ -423,8 +440,9 @@ public final class LogLoader {
         var segment = segments.get(first);
         int position = 0;
         long offset = segment.baseOffset();
-        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
-            segment.loadIndexesUpTo(checkFrom(), scratch);
+        // Deleted records in this segment are checked too, or a torn one would stay in front of later appends.
+        if (known.soundUpTo() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
+            segment.loadIndexesUpTo(known.soundUpTo(), scratch);
             position = soundPosition(segment);
             offset = Math.max(offset, offsetAt(segment, position));
         }
@@ -541,11 +559,11 @@ public final class LogLoader {
     /// It is found from the last sound offset, because headers and index entries after that one may be torn.
     private int soundPosition(LogSegment segment) throws IOException {
         var header = new BatchHeader(segment.file(), scratch);
-        int position = segment.positionOf(checkFrom() - 1, segment.sizeInBytes(), header);
+        int position = segment.positionOf(known.soundUpTo() - 1, segment.sizeInBytes(), header);
         if (position < 0) {
             return 0;
         }
-        return header.lastOffset() < checkFrom() ? header.nextPosition() : position;
+        return header.lastOffset() < known.soundUpTo() ? header.nextPosition() : position;
     }
 
     /// The offset a batch at this position would follow on.
@@ -609,7 +627,7 @@ public final class LogLoader {
     /// Whether the batches on both sides of where an epoch begins, and the last one, are of the
     /// epochs that the history says.
     private boolean epochsFitBatches(LeaderEpochHistory history) throws IOException {
-        long checked = known.clean() ? Long.MAX_VALUE : checkFrom();
+        long checked = known.clean() ? Long.MAX_VALUE : known.soundUpTo();
         for (var entry : history.entries()) {
             long offset = entry.startOffset();
             if (offset < checked && !(isOfEpoch(history, offset) && isOfEpoch(history, offset - 1))) {

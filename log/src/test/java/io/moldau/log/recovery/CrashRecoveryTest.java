@@ -214,7 +214,6 @@ class CrashRecoveryTest {
         assertThat(fixture.reopen().leaderEpochs()).isEqualTo(history);
     }
 
-    /// Deleted records count as flushed, although they may never have reached the disk.
     @Seeds(count = 150)
     void deletedRecordsMayBeLostInAPowerCut(long seed) {
         var random = new Random(seed);
@@ -248,6 +247,60 @@ class CrashRecoveryTest {
         long next = log.logEndOffset();
         fixture.append(fixture.batch(1));
         assertThat(LogFixture.records(log)).hasSize((int) (next + 1 - start));
+    }
+
+    @Seeds(count = 100)
+    void aTornDeletedBatchDoesNotStayInFrontOfNewRecords(long seed) {
+        var disk = new SimulatedStorage(time, new Random(seed));
+        var fixture = new LogFixture(disk, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.append(fixture.batch(30));
+        fixture.append(fixture.batch(1));
+        fixture.log().setHighWatermark(32);
+        fixture.log().advanceLogStartOffset(31);
+        disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+
+        var log = fixture.reopen();
+        fixture.append(fixture.batch(1));
+
+        assertThat(LogFixture.records(log)).hasSize((int) (log.logEndOffset() - 31));
+    }
+
+    @Test
+    void recordsThatWereFlushedAfterRetentionDroppedUnflushedOnesSurviveAPowerCut() {
+        var fixture = new LogFixture(storage, DIRECTORY, time)
+                .config(LogConfig.DEFAULTS.toBuilder().retentionBytes(1).build());
+        fixture.append(fixture.batch(1));
+        fixture.dirs().checkpoint();
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        fixture.log().setHighWatermark(2);
+        assertThat(fixture.log().deleteOldSegments(time.milliseconds())).isOne();
+        fixture.log().flushRecords();
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        assertThat(LogFixture.records(fixture.reopen())).hasSize(1);
+    }
+
+    @Test
+    void anEmptySegmentOfAKilledProcessMayBeLostAfterACleanStop() {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.log().roll();
+        fixture.dirs().checkpoint();
+        storage.killProcess();
+        fixture.reopen();
+        fixture.dirs().close();
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        fixture.reopen();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+
+        assertThat(LogFixture.records(fixture.reopen())).hasSize(2);
     }
 
     @Test
