@@ -84,6 +84,12 @@ public final class BrokerHeartbeats {
         return session == null ? 0 : nowNanos - session.lastHeardNanos();
     }
 
+    /// When the broker's last heartbeat arrived, or its session began; 0 if it has none.
+    public long lastHeardNanos(int brokerId) {
+        Session session = sessions.get(brokerId);
+        return session == null ? 0 : session.lastHeardNanos();
+    }
+
     /// Whether the broker has applied its own registration.
     public boolean isCaughtUp(int brokerId) {
         Session session = sessions.get(brokerId);

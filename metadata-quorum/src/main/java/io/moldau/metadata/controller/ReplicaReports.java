@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Where the logs of partitions without a leader end, as brokers report in their heartbeats. Kept only in the memory
 /// of the active controller: brokers repeat their reports until the partition has a leader.
@@ -26,12 +27,12 @@ public final class ReplicaReports {
 
     private record Key(Uuid topicId, int partition) {}
 
-    /// After so many heartbeats with one replica's report, a replica that is still recovering or offline is no longer
+    /// Once one replica has repeated its report for so long, a replica that is still recovering or offline is no longer
     /// waited for, unless it counts as complete.
-    private static final int MAX_HEARTBEATS_TO_WAIT = 5;
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /// @param heartbeats how many have had this report, up to [#MAX_HEARTBEATS_TO_WAIT]
-    private record Report(int leaderEpoch, LogPosition position, int heartbeats) {}
+    /// @param firstNanos when the first report of this leader epoch arrived
+    private record Report(int leaderEpoch, LogPosition position, long firstNanos, long lastNanos) {}
 
     /// @param sendsReports false for a broker of an older release
     private record Sender(long brokerEpoch, boolean sendsReports, Map<Key, Report> reports) {}
@@ -39,7 +40,7 @@ public final class ReplicaReports {
     private final Map<Integer, Sender> senders = new HashMap<>();
 
     /// Takes the reports of a heartbeat whose broker epoch is the registered one, and drops the broker's outdated ones.
-    public void add(MetadataImage image, BrokerHeartbeatRequest heartbeat) {
+    public void add(MetadataImage image, BrokerHeartbeatRequest heartbeat, long nowNanos) {
         int brokerId = heartbeat.getBrokerId();
         Sender sender = senders.get(brokerId);
         if (sender == null || sender.brokerEpoch() != heartbeat.getBrokerEpoch()) {
@@ -54,9 +55,9 @@ public final class ReplicaReports {
             var position = new LogPosition(it.getLastEpoch(), it.getEndOffset(), it.getHighWatermark(), earlier);
             Report known = sender.reports().get(key);
             if (known == null || known.leaderEpoch() <= it.getLeaderEpoch()) {
-                int before = known != null && known.leaderEpoch() == it.getLeaderEpoch() ? known.heartbeats() : 0;
-                int heartbeats = Math.min(before + (earlier.isEmpty() ? 1 : 0), MAX_HEARTBEATS_TO_WAIT);
-                sender.reports().put(key, new Report(it.getLeaderEpoch(), position, heartbeats));
+                long first =
+                        known != null && known.leaderEpoch() == it.getLeaderEpoch() ? known.firstNanos() : nowNanos;
+                sender.reports().put(key, new Report(it.getLeaderEpoch(), position, first, nowNanos));
             }
             if (earlier.size() < LogPosition.MAX_RECORD_EPOCHS) {
                 earlier.add(new LogPosition.EpochEnd(it.getLastEpoch(), it.getEndOffset()));
@@ -99,7 +100,7 @@ public final class ReplicaReports {
             if (report != null && report.leaderEpoch() >= oldest && report.leaderEpoch() <= partition.leaderEpoch()) {
                 positions.put(id, report.position());
                 waitedEnough |= report.leaderEpoch() == partition.leaderEpoch()
-                        && report.heartbeats() == MAX_HEARTBEATS_TO_WAIT;
+                        && report.lastNanos() - report.firstNanos() >= MAX_WAIT_NANOS;
             } else if (sender.sendsReports()) {
                 expected.add(id);
             } else {

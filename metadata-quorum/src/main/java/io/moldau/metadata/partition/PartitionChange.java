@@ -38,6 +38,7 @@ public final class PartitionChange {
     private int assigned = PartitionRegistration.NO_LEADER;
     private Uuid assignedDirectory = Uuid.ZERO;
     private LeaderElector.Mode mode = LeaderElector.Mode.ONLINE;
+    private boolean requested;
     private boolean newEpoch;
     private boolean newVersion;
 
@@ -94,6 +95,12 @@ public final class PartitionChange {
 
     public PartitionChange mode(LeaderElector.Mode electionMode) {
         mode = electionMode;
+        return this;
+    }
+
+    /// An operator has asked for this election, so an unclean one may also discard the records of a corrupt leader.
+    public PartitionChange requested() {
+        requested = true;
         return this;
     }
 
@@ -174,10 +181,13 @@ public final class PartitionChange {
                     ? replicas.getFirst()
                     : reported.bestKnown(replicas, lastKnownLeader(), this::mayLead);
         }
+        LeaderElector.Mode allowed = mode == LeaderElector.Mode.UNCLEAN && !requested && lastLeaderResigned()
+                ? LeaderElector.Mode.ONLINE
+                : mode;
         // An unclean election does not wait for a report.
         boolean waits = awaitsRunningReplicas();
         IntPredicate candidate =
-                id -> mayLead(id) && (mode == LeaderElector.Mode.UNCLEAN || !(waits || reported.awaits(id)));
+                id -> mayLead(id) && (allowed == LeaderElector.Mode.UNCLEAN || !(waits || reported.awaits(id)));
         LeaderElector.Choice choice = LeaderElector.choose(
                 new LeaderElector.Candidates(
                         partition.leader(),
@@ -188,10 +198,17 @@ public final class PartitionChange {
                         candidate,
                         this::hasRoom,
                         rules.directories()::shouldLead),
-                mode);
+                allowed);
         return choice.unclean() && choice.leader() != best
                 ? new LeaderElector.Choice(reported.longest(replicas, this::mayLead), true)
                 : choice;
+    }
+
+    /// Whether a running broker has given up its leadership because its log is corrupt. It did so on the condition
+    /// that no record is lost, whatever `unclean.leader.election.enable` allows.
+    private boolean lastLeaderResigned() {
+        int last = partition.hasLeader() ? partition.leader() : lastKnownLeader();
+        return replicas.contains(last) && active.test(last) && directory(last).equals(PartitionRegistration.LOST);
     }
 
     /// An eligible leader that replaces a corrupt log has not been compared with any other log, and may have been

@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
 ///
 /// @param positions by broker id, valid in the partition's current leader epoch
 /// @param expected brokers that send reports and have not reported this partition yet. One that does not count as
-///     complete is expected only for a few heartbeats
+///     complete is expected only for a few seconds
 /// @param includesOlderRelease whether a replica is on a broker whose release never reports
 /// @param flushed whether records are acknowledged only after an fsync. A leader may then lose a tail that its
 ///     followers have without having lost a committed record

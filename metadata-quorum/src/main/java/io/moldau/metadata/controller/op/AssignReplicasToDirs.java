@@ -103,7 +103,8 @@ public final class AssignReplicasToDirs {
     }
 
     /// Another replica is complete, or all others can report their logs. One of those is elected only if it has
-    /// the records that this replica reports. An unclean election would not wait for that report.
+    /// the records that this replica reports. An unclean election waits for that report only if the partition
+    /// remembers its last leader, which it does with eligible leaders.
     private static boolean mayBeReplaced(
             int brokerId, PartitionRegistration partition, MetadataImage image, PartitionRules rules) {
         List<Integer> others =
@@ -115,7 +116,7 @@ public final class AssignReplicasToDirs {
                 id -> image.cluster().isActive(id) && partition.directory(id).equals(PartitionRegistration.LOST));
         return others.stream().anyMatch(partition.isr()::contains)
                 || others.stream().filter(partition.elr()::contains).anyMatch(mayLead)
-                || (rules.mode() != LeaderElector.Mode.UNCLEAN
+                || ((rules.mode() != LeaderElector.Mode.UNCLEAN || rules.eligibleLeaders())
                         && !others.isEmpty()
                         && others.stream().allMatch(willReport));
     }

@@ -49,7 +49,7 @@ public final class BrokerHeartbeat {
     public ControllerResult<BrokerHeartbeatResponse> plan(
             MetadataImage image, BrokerHeartbeatRequest request, BrokerHeartbeats heartbeats) {
         BrokerRegistration broker = BrokerEpochs.check(image, request.getBrokerId(), request.getBrokerEpoch());
-        reports.add(image, request);
+        reports.add(image, request, heartbeats.lastHeardNanos(broker.id()));
         var changed = new ArrayList<MetadataRecord>(offlineDirs(image, broker, request));
         changed.addAll(cordonedDirs(broker, request));
         changed.addAll(fullDirs(broker, request));

@@ -99,6 +99,7 @@ public final class ElectLeaders {
         Optional<MetadataRecord> record = new PartitionChange(
                         partition, topic.id(), partitionId, image.cluster()::isActive, rules.of(topic.name()))
                 .mode(unclean ? LeaderElector.Mode.UNCLEAN : LeaderElector.Mode.PREFERRED)
+                .requested()
                 .build();
         int leader = record.map(change -> partition.merge(change.getPartitionChange()))
                 .orElse(partition)

@@ -26,6 +26,7 @@ import io.moldau.metadata.record.ReplicaList;
 import io.moldau.metadata.record.RestoreRecord;
 import io.moldau.metadata.record.TopicRecord;
 import io.moldau.wire.message.AssignReplicasToDirsRequestData;
+import io.moldau.wire.message.ElectLeadersRequestData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -200,18 +201,68 @@ class LostReplicasTest {
         assertThat(partition().leader()).isEqualTo(elected);
     }
 
-    @Test
-    void aCorruptLeaderStaysIfAnUncleanElectionWouldFollow() {
-        allGoDown(true);
-        List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
+    private void enableUncleanElections() {
         var unclean = ConfigRecord.newBuilder()
                 .setResourceType(2)
                 .setResourceName("t")
                 .setName("unclean.leader.election.enable")
                 .setValue("true");
         image = TestImages.apply(image, List.of(MetadataRecords.of(unclean.build())));
+    }
+
+    private void electPeriodically() {
+        image = TestImages.apply(image, new BalanceLeaders(SETTINGS).plan(image).records());
+    }
+
+    @Test
+    void withoutEligibleLeadersACorruptLeaderStaysIfAnUncleanElectionWouldFollow() {
+        allGoDown(false);
+        List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
+        enableUncleanElections();
 
         assertThat(reportCorruptLog(0)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS.code());
+    }
+
+    private void leaderResignsWithUncleanElections(long longestOther) {
+        allGoDown(true);
+        start(0, killed(0), 50);
+        start(1, killed(1), 10);
+        start(2, killed(2), longestOther);
+        enableUncleanElections();
+        assertThat(reportCorruptLog(0)).isZero();
+        electPeriodically();
+        repeatReports();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 2", "49, -1"})
+    void uncleanElectionsDoNotDiscardTheRecordsOfACorruptLeader(long longestOther, int elected) {
+        leaderResignsWithUncleanElections(longestOther);
+
+        assertThat(partition().leader()).isEqualTo(elected);
+    }
+
+    @Test
+    void anUncleanElectionFollowsOnceTheCorruptLeaderHasStopped() {
+        leaderResignsWithUncleanElections(49);
+
+        long epoch = Objects.requireNonNull(image.cluster().broker(0)).epoch();
+        image = TestImages.apply(
+                image, new FenceBroker(SETTINGS).plan(image, 0, epoch).records());
+        report(2, new EpochEnd(0, 49));
+
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void anOperatorCanDiscardTheRecordsOfACorruptLeader() {
+        leaderResignsWithUncleanElections(49);
+
+        var request = new ElectLeadersRequestData().setElectionType((byte) 1).setTopicPartitions(null);
+        image = TestImages.apply(
+                image, new ElectLeaders(SETTINGS).plan(image, request).records());
+
+        assertThat(partition().hasLeader()).isTrue();
     }
 
     @Test
@@ -256,13 +307,15 @@ class LostReplicasTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReplicaThatDoesNotReportDelaysTheEligibleLeaderForFiveHeartbeats(boolean itIsEligible) {
+    void aReplicaThatDoesNotReportDelaysTheEligibleLeaderForEightSeconds(boolean itIsEligible) {
         allGoDownWithEligible(itIsEligible ? new Integer[] {0, 1, 2} : new Integer[] {0, 1});
         List.of(0, 1, 2).forEach(broker -> start(broker, killed(broker), 50));
         assertThat(reportCorruptLog(0)).isZero();
 
-        for (int i = 0; i < 5; i++) {
+        long epoch = Objects.requireNonNull(image.cluster().broker(1)).epoch();
+        for (int halfSeconds = 0; halfSeconds <= 16; halfSeconds++) {
             assertThat(partition().hasLeader()).isFalse();
+            sessions.touch(1, epoch, 1_000, halfSeconds * 500_000_000L);
             report(1, new EpochEnd(0, 50), new EpochEnd(0, 50));
         }
 
@@ -283,12 +336,16 @@ class LostReplicasTest {
         assertThat(partition().elr()).isEmpty();
     }
 
-    @Test
-    void aRestoredEligibleLeaderDoesNotReplaceACorruptOne() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoredEligibleLeaderDoesNotReplaceACorruptOne(boolean uncleanElections) {
         allGoDownWithEligible(0, 1);
         start(0, killed(0), 50);
         start(1, killed(1), 10);
         start(2, killed(2), 50);
+        if (uncleanElections) {
+            enableUncleanElections();
+        }
 
         assertThat(reportCorruptLog(0)).isZero();
         report(1, new EpochEnd(0, 10));
