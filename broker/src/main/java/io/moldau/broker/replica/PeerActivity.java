@@ -42,7 +42,9 @@ public final class PeerActivity {
         return last == NOT_HEARD ? -1 : Math.max(0, nanos.getAsLong() - last);
     }
 
+    /// Watches these brokers from now on, so that one which hangs before the next [#take] has been heard by then.
     public void watchOnly(Set<Integer> brokerIds) {
         heardNanos.keySet().retainAll(brokerIds);
+        brokerIds.forEach(id -> heardNanos.putIfAbsent(id, new AtomicLong(NOT_HEARD)));
     }
 }

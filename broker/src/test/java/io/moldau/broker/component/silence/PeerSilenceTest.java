@@ -2,6 +2,8 @@ package io.moldau.broker.component.silence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.replica.PeerActivity;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,18 @@ class PeerSilenceTest {
     void aPeerThatHasNeverReplicatedIsNotWatched() {
         assertThat(quietTicks(100)).isZero();
         assertThat(peer.silentMs()).isZero();
+    }
+
+    @Test
+    void aPeerThatReplicatesAndHangsBeforeTheFirstTickBecomesSilent() {
+        var activity = new PeerActivity();
+        activity.watchOnly(Set.of(3));
+        activity.heard(3);
+
+        peer.tick(750, 750, activity.takeAgeNanos(3));
+        quietTicks(8);
+
+        assertThat(peer.silentMs()).isEqualTo(2_000);
     }
 
     @Test
