@@ -482,6 +482,25 @@ final class LogDirectory implements LogJournal {
         }
     }
 
+    /// Whether the log still counts as another program's, so that a start could not tell what a power loss took.
+    boolean isForeign(PartitionLog log) {
+        var known = journal == null ? null : journal.summary(log.topicPartition());
+        return known != null && !known.opening().gapsAreLosses();
+    }
+
+    /// Saves a foreign log with nothing unflushed, which makes it this program's. A busy log would otherwise get there
+    /// only at a clean stop.
+    void takeOver(PartitionLog log) {
+        try {
+            if (log.view().recoveryPoint() < log.logEndOffset()) {
+                log.flush();
+            }
+            log.save(this, summary -> openJournal().saved(log.topicPartition(), summary));
+        } catch (ApiException e) {
+            LOG.warn("An adopted log was not saved partition={} reason={}", log.topicPartition(), e.getMessage());
+        }
+    }
+
     /// Writes the files that Kafka would look at.
     void writeOffsetCheckpoints(Iterable<PartitionLog> logs) {
         if (!isOnline()) {

@@ -363,7 +363,7 @@ public final class LogDirs implements AutoCloseable {
             inDoubt.put(
                     directory,
                     logsIn(directory).stream()
-                            .filter(log -> log.isInDoubt() || lacksFolder(log))
+                            .filter(log -> log.isInDoubt() || lacksFolder(log) || directory.isForeign(log))
                             .toList());
         }
         var begun =

@@ -129,6 +129,9 @@ public final class LogRecovery {
         }
         try {
             next.log().open();
+            if (directory.isForeign(next.log())) {
+                directory.takeOver(next.log());
+            }
         } catch (StorageException e) {
             giveUp(directory, List.of(next.log()));
         } catch (ApiException e) {
