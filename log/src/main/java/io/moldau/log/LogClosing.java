@@ -85,9 +85,6 @@ final class LogClosing {
         for (int i = 0; i < segments.length; i++) {
             if (i == segments.length - 1) {
                 segments[i].finish();
-            } else if (segments[i + 1].baseOffset() <= state.view().logStartOffset()) {
-                // A crash can bring back a segment that retention dropped unflushed. The next start compares its size.
-                segments[i].force();
             }
             segments[i].release();
         }

@@ -221,7 +221,7 @@ public final class LogLoader {
             for (var segment : segments) {
                 size += segment.sizeInBytes();
             }
-            if (size < known.sizeInBytes()) {
+            if (size < known.sizeInBytes() && !lacksOnlyDeletedRecords()) {
                 throw new CorruptLogException("The segment files in '" + directory + "' have " + size
                         + " bytes together, but they had " + known.sizeInBytes() + ": one of them, probably '"
                         + segments.getLast().path() + "', is corrupt or belongs to another partition. " + REMEDY);
@@ -229,6 +229,16 @@ public final class LogLoader {
         }
         refuseOtherSegments();
         gaps.rememberUpTo(lastGap);
+    }
+
+    /// A segment below the log start may have been closed without an fsync. The digest covers all the others.
+    private boolean lacksOnlyDeletedRecords() throws IOException {
+        var digest = known.digest();
+        return digest != null
+                && digest.sealed()
+                        == LogDigest.sealed(
+                                LogDigest.from(segments, digest.logStartOffset()), digest.activeBaseOffset())
+                && segments.getLast().endOffsetIfWhole(scratch) == known.soundUpTo();
     }
 
     /// The segments are those that were there when the log was last written down, whatever came

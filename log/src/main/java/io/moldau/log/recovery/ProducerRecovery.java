@@ -82,8 +82,8 @@ public final class ProducerRecovery {
         var recovery =
                 new ProducerRecovery(log.storage(), log.directory(), Uuid.ZERO, 0, log.segments(), new TreeSet<>());
         var states = ProducerSnapshot.parse(snapshot, 0, Long.MAX_VALUE).orElseGet(ProducerStates::new);
-        recovery.new Replay(states, fromOffset, Long.MAX_VALUE, 0)
-                .read(log.segments().get(index), log.sizeOf(index));
+        recovery.new Replay(states, 0, fromOffset, Long.MAX_VALUE, 0)
+                .read(log.segments().get(index), log.sizeOf(index), false);
         return ProducerSnapshot.withoutOwner(states);
     }
 
@@ -98,18 +98,19 @@ public final class ProducerRecovery {
             var content = storage.readAll(path);
             var parsed = ProducerSnapshot.parse(content, nowMs, expirationMs, memory);
             if (parsed.isPresent() && isOwn(content, offset)) {
-                return new Replay(parsed.get(), offset, rebuiltFrom, nowMs);
+                return new Replay(parsed.get(), logStartOffset, offset, rebuiltFrom, nowMs);
             }
             LOG.warn("Removing a producer snapshot that is corrupt or not that of this log file={}", path);
             delete(offset);
         }
-        return new Replay(new ProducerStates(), logStartOffset, rebuiltFrom, nowMs);
+        return new Replay(new ProducerStates(), logStartOffset, logStartOffset, rebuiltFrom, nowMs);
     }
 
     /// States that follow the batches from an offset on, which have to be given in their order.
     final class Replay {
 
         private final ProducerStates states;
+        private final long logStartOffset;
         private final long fromOffset;
         private final long rebuiltFrom;
 
@@ -120,9 +121,10 @@ public final class ProducerRecovery {
         /// Where the last range of offsets ends that the states have not seen.
         private long gapEnd;
 
-        private Replay(ProducerStates states, long fromOffset, long rebuiltFrom, long nowMs) {
+        private Replay(ProducerStates states, long logStartOffset, long fromOffset, long rebuiltFrom, long nowMs) {
             this.nowMs = nowMs;
             this.states = states;
+            this.logStartOffset = logStartOffset;
             this.fromOffset = fromOffset;
             this.nextOffset = fromOffset;
             this.rebuiltFrom = rebuiltFrom;
@@ -133,17 +135,19 @@ public final class ProducerRecovery {
         /// @param endInLast up to which byte the last of them counts
         void read(List<LogSegment> first, int endInLast) throws IOException {
             for (int i = 0; i + 1 < first.size(); i++) {
-                if (first.get(i + 1).baseOffset() > fromOffset) {
-                    read(first.get(i), first.get(i).sizeInBytes());
+                long next = first.get(i + 1).baseOffset();
+                if (next > fromOffset) {
+                    // Recovery does not check a segment below the log start, which may be torn.
+                    read(first.get(i), first.get(i).sizeInBytes(), next <= logStartOffset);
                 }
             }
-            read(first.getLast(), endInLast);
+            read(first.getLast(), endInLast, false);
         }
 
-        private void read(LogSegment segment, int end) throws IOException {
+        private void read(LogSegment segment, int end, boolean checkCrc) throws IOException {
             int position = fromOffset <= segment.baseOffset() ? 0 : segment.positionOf(fromOffset, end, scratch);
             if (position >= 0) {
-                scan.scan(segment, position, end, false, (batch, _) -> {
+                scan.scan(segment, position, end, checkCrc, (batch, _) -> {
                     note(segment, batch);
                     return true;
                 });
@@ -193,9 +197,11 @@ public final class ProducerRecovery {
                     && (fromOffset < segments.getFirst().baseOffset() || states.hasOpenTransactionBelow(gapEnd));
         }
 
-        /// The segments alone are consistent: compaction removes a marker only after its transaction's records.
+        /// The segments alone are consistent: compaction removes a marker only after its transaction's records. One
+        /// below the log start may have lost a marker, and is left out.
         private ProducerStates fromSegmentsAlone() throws IOException {
-            var again = new Replay(new ProducerStates(), segments.getFirst().baseOffset(), Long.MAX_VALUE, nowMs);
+            long from = LogDigest.from(segments, logStartOffset).getFirst().baseOffset();
+            var again = new Replay(new ProducerStates(), logStartOffset, from, Long.MAX_VALUE, nowMs);
             again.read(segments, segments.getLast().sizeInBytes());
             return again.states;
         }

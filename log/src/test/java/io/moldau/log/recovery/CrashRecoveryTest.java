@@ -249,22 +249,22 @@ class CrashRecoveryTest {
         assertThat(LogFixture.records(log)).hasSize((int) (next + 1 - start));
     }
 
-    @Seeds(count = 100)
-    void aTornDeletedBatchDoesNotStayInFrontOfNewRecords(long seed) {
-        var disk = new SimulatedStorage(time, new Random(seed));
-        var fixture = new LogFixture(disk, DIRECTORY, time);
+    @Test
+    void aTornDeletedBatchDoesNotStayInFrontOfNewRecords() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
         fixture.append(fixture.batch(1));
-        fixture.log().flush();
-        fixture.append(fixture.batch(30));
         fixture.append(fixture.batch(1));
-        fixture.log().setHighWatermark(32);
-        fixture.log().advanceLogStartOffset(31);
-        disk.cutPower(SimulatedStorage.Unforced.RANDOM);
+        fixture.log().setHighWatermark(2);
+        fixture.log().advanceLogStartOffset(2);
+        storage.killProcess();
+        var segment = DIRECTORY.resolve("topic-0/00000000000000000000.log");
+        storage.flipBit(segment, 8 * storage.size(segment) - 1);
 
         var log = fixture.reopen();
         fixture.append(fixture.batch(1));
 
-        assertThat(LogFixture.records(log)).hasSize((int) (log.logEndOffset() - 31));
+        assertThat(log.view().activeSegmentBaseOffset()).isEqualTo(2);
+        assertThat(LogFixture.records(log)).hasSize(1);
     }
 
     @Test
@@ -282,6 +282,39 @@ class CrashRecoveryTest {
         storage.cutPower(SimulatedStorage.Unforced.LOST);
 
         assertThat(LogFixture.records(fixture.reopen())).hasSize(1);
+    }
+
+    /// Release 62373bb4 closes such a segment without an fsync.
+    @Test
+    void aSegmentBelowTheLogStartMayBeLostAfterACleanStop() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.log().roll();
+        fixture.append(fixture.batch(1));
+        fixture.log().setHighWatermark(2);
+        fixture.log().advanceLogStartOffset(1);
+        fixture.dirs().close();
+        storage.overwrite(DIRECTORY.resolve("topic-0/00000000000000000000.log"), new byte[0]);
+
+        assertThat(LogFixture.records(fixture.reopen())).hasSize(1);
+    }
+
+    @Test
+    void anAdoptedLogOpensAfterDeleteRecordsAndAPowerCut() throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        fixture.dirs().close();
+        storage.delete(DIRECTORY.resolve("moldau-log-checkpoint"));
+        fixture.reopen();
+        fixture.append(fixture.batch(2));
+        fixture.log().setHighWatermark(3);
+        fixture.log().advanceLogStartOffset(2);
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        var log = fixture.reopen();
+
+        log.open();
+        assertThat(log.logStartOffset()).isEqualTo(2);
     }
 
     @Test

@@ -77,6 +77,20 @@ class OutdatedSnapshotTest {
     }
 
     @Test
+    void theMarkerWasLostFromASegmentBelowTheLogStart() throws Exception {
+        beginTransaction();
+        commit();
+        fixture.log().roll();
+        write(new BatchBuilder());
+        fixture.log().setHighWatermark(3);
+        fixture.log().advanceLogStartOffset(2);
+        storage.killProcess();
+        storage.overwrite(FOLDER.resolve("00000000000000000001.log"), new byte[0]);
+        storage.delete(FOLDER.resolve("00000000000000000002.snapshot"));
+        assertStableAfterRestart();
+    }
+
+    @Test
     void theMarkerWasCompacted() throws Exception {
         fixture.config(LogConfig.DEFAULTS.toBuilder()
                 .compact(true)
