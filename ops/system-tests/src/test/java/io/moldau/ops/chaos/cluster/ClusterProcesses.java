@@ -28,7 +28,7 @@ public final class ClusterProcesses implements AutoCloseable {
         plan.nodes().forEach(node -> nodes.put(node.id(), new NodeHandle(plan.subject(), node)));
         // A test run that is interrupted must not leave nodes behind.
         onExit = new Thread(this::killAll, "cluster-end");
-        view = new ClusterView(bootstrap(), plan.replicationFactor(), plan.login());
+        view = new ClusterView(bootstrap(), plan.replicationFactor(), plan.login(), this::words);
     }
 
     /// Starts every node, and waits until the brokers know each other.

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// What a cluster says of itself, by its administration protocol. Any thread.
@@ -30,9 +32,11 @@ public final class ClusterView implements AutoCloseable {
     private final String bootstrap;
     private final int replicas;
     private final Admin admin;
+    private final Supplier<String> nodeLogs;
 
     /// @param login what the listener asks of clients: properties for TLS and SASL
-    ClusterView(String bootstrap, int replicas, Map<String, String> login) {
+    ClusterView(String bootstrap, int replicas, Map<String, String> login, Supplier<String> nodeLogs) {
+        this.nodeLogs = nodeLogs;
         this.bootstrap = bootstrap;
         this.replicas = replicas;
         admin = admin(bootstrap, login);
@@ -62,8 +66,12 @@ public final class ClusterView implements AutoCloseable {
     }
 
     public void createTopic(String topic, int partitions, Map<String, String> settings) throws Exception {
-        get(admin.createTopics(List.of(new NewTopic(topic, partitions, (short) replicas).configs(settings)))
-                .all());
+        try {
+            get(admin.createTopics(List.of(new NewTopic(topic, partitions, (short) replicas).configs(settings)))
+                    .all());
+        } catch (TimeoutException e) {
+            throw new TimeoutException("Creating " + topic + ": " + e.getMessage() + "\n" + nodeLogs.get(), e);
+        }
     }
 
     public List<TopicPartitionInfo> partitions(String topic) throws Exception {
