@@ -244,7 +244,8 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                         "The log of " + log.topicPartition() + " on broker " + partitions.localId() + " is corrupt,"
                                 + " and no other replica is known to have its records. Restore the files in "
                                 + log.directory() + " and restart this broker. An unclean election before that loses"
-                                + " the records that only this log has. The cause: " + log.refusal());
+                                + " the records that only this log has, so unclean.leader.election.enable must be"
+                                + " false when this broker stops. The cause: " + log.refusal());
                 return;
             }
         }
@@ -265,6 +266,7 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                                 : "Start the brokers " + absent + " with their data.")
                         + " Only if that data is gone for good, 'moldau configs set topic " + example.topic()
                         + " unclean.leader.election.enable=true' elects the longest available log and loses what it"
-                        + " lacks; set it to false again afterwards.");
+                        + " lacks; set it to false again afterwards. A last leader with a corrupt log has to be stopped"
+                        + " for that.");
     }
 }

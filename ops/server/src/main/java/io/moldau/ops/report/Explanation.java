@@ -146,8 +146,9 @@ public final class Explanation {
                     "no replica is known to have every acknowledged record, after a power loss or a replaced or restored disk",
                     "Start all of brokers " + ids(partition.replicas())
                             + " with their data: the longest log is elected once all have reported. If all are running,"
-                            + " one of their logs may be corrupt: restore its files and restart that broker, as an"
-                            + " unclean election would lose the records that only it has."));
+                            + " one of their logs may be corrupt: restore its files and restart that broker with"
+                            + " unclean.leader.election.enable=false, as an unclean election would lose the records"
+                            + " that only it has."));
             partition.replicas().stream()
                     .filter(id -> !picture.serves(id))
                     .map(id -> whyAbsent(picture, id, partition))
@@ -165,8 +166,9 @@ public final class Explanation {
                                         "Start controllers until a majority runs; 'moldau quorum status"
                                                 + " --bootstrap-controller HOST:PORT' shows them.")
                                 : Finding.problem(
-                                        "broker " + id + " is online with all records, but has not been elected yet",
-                                        "This should only take a moment; check the active controller's log."));
+                                        "broker " + id + " is online and may lead, but has not been elected yet",
+                                        "This should only take a moment. If it lasts, check that broker for a corrupt"
+                                                + " log, and the active controller's log."));
             } else {
                 causes.add(Finding.problem(
                                 "broker " + id + " is the one that has every acknowledged record (in-sync replicas: "
@@ -189,11 +191,11 @@ public final class Explanation {
             }
         }
         if (!behind.isEmpty()) {
-            causes.add(
-                    Finding.note(
-                            "broker " + ids(behind) + " is online, but may lack acknowledged records",
-                            "If the others are lost for good: 'moldau configs set topic " + topic.name()
-                                    + " unclean.leader.election.enable=true' elects the longest available log, and loses what that lacks."));
+            causes.add(Finding.note(
+                    "broker " + ids(behind) + " is online, but may lack acknowledged records",
+                    "If the others are lost for good: 'moldau configs set topic " + topic.name()
+                            + " unclean.leader.election.enable=true' elects the longest available log, and loses what that lacks."
+                            + " A last leader with a corrupt log has to be stopped for that."));
         }
         return causes;
     }
