@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// indexes and what goes with them, so that a start reads nothing of it. Below [#flushedUpTo] the
 /// records are, and the names of their files: a start after a power cut finds them by reading, and
 /// builds the rest again. The second is never the smaller, and cheap to move: one file is forced,
-/// as a rule.
+/// as a rule. Both may lie below the log start.
 ///
 /// A flush is planned under the log's lock, carried out without it, so that appends go on, and
 /// noted under it again. Several may be under way at a time; each does what was not done when it

@@ -15,7 +15,7 @@ final class LogRetention {
     private final LogHome home;
     private final LogContent content;
     private final LogSettings settings;
-    private final LogFlush flush;
+    private final LogSaver saver;
     private final ReadGuard guard;
     private final ActiveSegment activeSegment;
     private final DoomedSegments doomed;
@@ -26,7 +26,7 @@ final class LogRetention {
             LogHome home,
             LogContent content,
             LogSettings settings,
-            LogFlush flush,
+            LogSaver saver,
             ReadGuard guard,
             ActiveSegment activeSegment,
             DoomedSegments doomed,
@@ -34,7 +34,7 @@ final class LogRetention {
         this.home = home;
         this.content = content;
         this.settings = settings;
-        this.flush = flush;
+        this.saver = saver;
         this.guard = guard;
         this.activeSegment = activeSegment;
         this.doomed = doomed;
@@ -98,7 +98,16 @@ final class LogRetention {
                 // An empty last segment may be one whose fsync was refused in an earlier round.
                 syncNewSegment();
             }
-            return count == 0 ? 0 : publishWithout(seen, count, nowMs);
+            if (count == 0) {
+                return 0;
+            }
+            // The new log start is not durable at once. If a power loss brought these segments back torn, recovery
+            // would truncate the log there, with all that was flushed after them.
+            saver.flushRecordsBelow(
+                    count < all
+                            ? seen.segments()[count].baseOffset()
+                            : seen.view().logEndOffset());
+            return publishWithout(seen, count, nowMs);
         }
     }
 
@@ -151,11 +160,6 @@ final class LogRetention {
             home.beforeChange();
             long start = Math.max(view.localLogStartOffset(), segments[count].baseOffset());
             long word = home.logStartMoved(start);
-            if (flush.flushedUpTo() < segments[count].baseOffset()) {
-                // Else a power loss could bring these segments back torn, and recovery would truncate the log there,
-                // with all that was flushed after them.
-                home.settle(word);
-            }
             content.beginAt(start, Arrays.copyOfRange(segments, count, segments.length));
             guard.gone(List.of(segments).subList(0, count));
             for (int i = 0; i < count; i++) {

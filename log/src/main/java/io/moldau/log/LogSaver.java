@@ -67,6 +67,13 @@ final class LogSaver {
         flushUpTo(LogFlush.Extent.RECORDS, Long.MAX_VALUE);
     }
 
+    /// As [#flushRecords] for an open log, up to that offset. Writes nothing, so it works on a full disk.
+    void flushRecordsBelow(long offset) {
+        if (flush.flushedUpTo() < offset) {
+            flushUpTo(LogFlush.Extent.RECORDS, offset);
+        }
+    }
+
     /// The process before this one may have written something and not have come to flushing it.
     private void openUnflushed(long flushedUpTo) {
         var current = content.state();

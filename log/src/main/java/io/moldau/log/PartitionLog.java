@@ -85,7 +85,7 @@ public final class PartitionLog implements ScrubbedLog {
         reader = new LogReader(home, content, epochs, guard, environment);
         saver = new LogSaver(home, content, settings, epochs, producers, flush, environment);
         activeSegment = new ActiveSegment(home, content, settings, producers, environment);
-        retention = new LogRetention(home, content, settings, flush, guard, activeSegment, doomed, environment);
+        retention = new LogRetention(home, content, settings, saver, guard, activeSegment, doomed, environment);
     }
 
     private LeaderAppender leaderAppender() {

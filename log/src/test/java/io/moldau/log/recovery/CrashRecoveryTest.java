@@ -281,7 +281,7 @@ class CrashRecoveryTest {
 
         storage.cutPower(SimulatedStorage.Unforced.LOST);
 
-        assertThat(LogFixture.records(fixture.reopen())).hasSize(1);
+        assertThat(LogFixture.records(fixture.reopen()).getLast().offset()).isOne();
     }
 
     /// Release 62373bb4 closes such a segment without an fsync.
