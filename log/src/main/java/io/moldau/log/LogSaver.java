@@ -83,6 +83,15 @@ final class LogSaver {
         }
     }
 
+    /// Moves the recovery point up to the flushed records. Above it, recovery takes a corrupt batch for a torn one and
+    /// truncates the log there.
+    void advanceRecoveryPoint() {
+        long flushedUpTo = flush.flushedUpTo();
+        if (content.state().view().recoveryPoint() < flushedUpTo) {
+            flushUpTo(LogFlush.Extent.ALL, flushedUpTo);
+        }
+    }
+
     /// Makes what lies before the active segment durable.
     void flushInactive() {
         var current = content.state();

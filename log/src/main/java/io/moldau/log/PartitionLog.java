@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// then on.
 public final class PartitionLog implements ScrubbedLog {
 
+    /// Its records are deleted because later snapshots replace them, which a power loss must not take afterwards.
+    private static final String PRUNED_TOPIC = "__share_group_state";
+
     private final LogEnvironment environment;
     private final LogSettings settings;
     private final LogFlush flush;
@@ -604,6 +607,9 @@ public final class PartitionLog implements ScrubbedLog {
     ///
     /// @throws ApiException `OFFSET_OUT_OF_RANGE` behind the high watermark
     public void advanceLogStartOffset(long offset) {
+        if (topicPartition().topic().equals(PRUNED_TOPIC)) {
+            saver.flushRecords();
+        }
         truncation().advanceLogStart(offset);
     }
 
@@ -795,6 +801,11 @@ public final class PartitionLog implements ScrubbedLog {
     /// them is left for later. Appends go on meanwhile.
     public void flushRecords() {
         saver.flushRecords();
+    }
+
+    /// Moves the recovery point up to [#flushedUpTo]. Appends go on meanwhile.
+    public void advanceRecoveryPoint() {
+        saver.advanceRecoveryPoint();
     }
 
     /// Makes what lies before the active segment durable.

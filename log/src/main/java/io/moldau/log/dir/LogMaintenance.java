@@ -69,6 +69,7 @@ public final class LogMaintenance {
         }
         if (nowMs >= nextOffsetCheckpointMs) {
             nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
+            dirs.logs().forEach(log -> attempt(log::advanceRecoveryPoint));
             attempt(dirs::writeOffsetCheckpoints);
         }
         if (nowMs >= nextRetentionMs || nowMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {

@@ -429,7 +429,7 @@ public final class LogLoader {
         return position == last.sizeInBytes() ? end : -1;
     }
 
-    /// Segments before the one with the log start are not checked, as nothing in them is read again.
+    /// Records before the log start may be torn or corrupt, which must not cost those after it.
     private long checkFrom() {
         return checkFrom(known);
     }
@@ -450,10 +450,13 @@ public final class LogLoader {
         var segment = segments.get(first);
         int position = 0;
         long offset = segment.baseOffset();
-        // Deleted records in this segment are checked too, or a torn one would stay in front of later appends.
-        if (known.soundUpTo() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
-            segment.loadIndexesUpTo(known.soundUpTo(), scratch);
-            position = soundPosition(segment);
+        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
+            segment.loadIndexesUpTo(checkFrom(), scratch);
+            position = soundPosition(segment, checkFrom());
+            if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, position)) {
+                // Nothing is lost by checking the deleted records too, and no torn one stays before later appends.
+                position = soundPosition(segment, known.soundUpTo());
+            }
             offset = Math.max(offset, offsetAt(segment, position));
         }
         forgetFrom(segment, position, offset);
@@ -567,13 +570,23 @@ public final class LogLoader {
     /// Where in the segment checking must begin: at the batch that holds the first offset not known to be sound.
     ///
     /// It is found from the last sound offset, because headers and index entries after that one may be torn.
-    private int soundPosition(LogSegment segment) throws IOException {
+    private int soundPosition(LogSegment segment, long firstInDoubt) throws IOException {
         var header = new BatchHeader(segment.file(), scratch);
-        int position = segment.positionOf(known.soundUpTo() - 1, segment.sizeInBytes(), header);
+        int position = firstInDoubt > segment.baseOffset()
+                ? segment.positionOf(firstInDoubt - 1, segment.sizeInBytes(), header)
+                : -1;
         if (position < 0) {
             return 0;
         }
-        return header.lastOffset() < known.soundUpTo() ? header.nextPosition() : position;
+        return header.lastOffset() < firstInDoubt ? header.nextPosition() : position;
+    }
+
+    /// Whether an intact batch that reaches the log start begins at this byte.
+    private boolean hasLiveBatchAt(LogSegment segment, int position) throws IOException {
+        int end = scan.scan(segment, position, segment.sizeInBytes(), true, (batch, at) -> {
+            return at == position && batch.lastOffset() >= known.logStartOffset();
+        });
+        return end > position;
     }
 
     /// The offset a batch at this position would follow on.

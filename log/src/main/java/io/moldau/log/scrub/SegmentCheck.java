@@ -246,6 +246,9 @@ public final class SegmentCheck {
             found = goesOnAt(from + (long) ((size - RecordBatch.LOG_OVERHEAD) ^ 1 << bit) + RecordBatch.LOG_OVERHEAD);
         }
         var entry = segment.firstEntryBehind(from);
+        if (found == null && current.plausible) {
+            found = afterCorruptBatches(from + size, entry == null ? bounds.size() : entry.position());
+        }
         while (found == null && entry != null) {
             found = goesOnAt(entry.position());
             entry = segment.firstEntryBehind(entry.position());
@@ -253,6 +256,20 @@ public final class SegmentCheck {
         return found == null
                 ? damage(from, bounds.size(), bounds.endOffset(), wrong)
                 : damage(from, found.position, found.baseOffset, wrong);
+    }
+
+    /// Follows the lengths of corrupt batches to the first intact one before `end`.
+    private @Nullable Header afterCorruptBatches(int position, int end) throws IOException {
+        var corrupt = new Header();
+        read(corrupt, position);
+        while (corrupt.plausible && corrupt.nextPosition() < end) {
+            var found = goesOnAt(corrupt.nextPosition());
+            if (found != null) {
+                return found;
+            }
+            read(corrupt, corrupt.nextPosition());
+        }
+        return null;
     }
 
     private @Nullable Header goesOnAt(long position) throws IOException {

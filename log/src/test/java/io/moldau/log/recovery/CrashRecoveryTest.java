@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
+import io.moldau.common.TopicIdPartition;
+import io.moldau.common.TopicPartition;
+import io.moldau.common.Uuid;
 import io.moldau.log.AbortedTransaction;
 import io.moldau.log.AppendOutcome;
 import io.moldau.log.LogConfig;
@@ -265,6 +268,51 @@ class CrashRecoveryTest {
 
         assertThat(log.view().activeSegmentBaseOffset()).isEqualTo(2);
         assertThat(LogFixture.records(log)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void corruptBatchesDoNotCostTheFlushedRecordsAfterThemInAPowerCut(boolean deleted) throws Exception {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        for (int i = 0; i < 3; i++) {
+            fixture.append(fixture.batch(1));
+        }
+        fixture.log().flushRecords();
+        long batchBits = 8 * fixture.log().view().sizeInBytes() / 3;
+        storage.flipBit(DIRECTORY.resolve("topic-0/00000000000000000000.log"), batchBits - 1);
+        storage.flipBit(DIRECTORY.resolve("topic-0/00000000000000000000.log"), 2 * batchBits - 1);
+        if (deleted) {
+            fixture.log().setHighWatermark(3);
+            fixture.log().advanceLogStartOffset(2);
+        } else {
+            for (int i = 0; i < 2; i++) {
+                time.advanceMillis(60_000);
+                fixture.dirs().runMaintenance(time.milliseconds());
+            }
+        }
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+
+        var log = fixture.reopen();
+
+        assertThat(log.logEndOffset()).isEqualTo(3);
+        assertThat(LogFixture.bytes(log, 2, 3).remaining()).isPositive();
+    }
+
+    @Test
+    void theSnapshotThatReplacesPrunedShareStateSurvivesAPowerCut() {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        var state = new TopicIdPartition(new Uuid(7, 12), new TopicPartition("__share_group_state", 0));
+        var log = fixture.log(state);
+        log.appendAsLeader(fixture.batch(1), 0, AppendOrigin.CLIENT, time.milliseconds());
+        log.flush();
+        log.appendAsLeader(fixture.batch(1), 0, AppendOrigin.CLIENT, time.milliseconds());
+        log.setHighWatermark(2);
+        log.advanceLogStartOffset(1);
+
+        storage.cutPower(SimulatedStorage.Unforced.LOST);
+        fixture.reopen();
+
+        assertThat(LogFixture.records(fixture.log(state))).hasSize(1);
     }
 
     @Test
