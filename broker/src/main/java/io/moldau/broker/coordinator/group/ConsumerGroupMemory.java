@@ -18,6 +18,7 @@ final class ConsumerGroupMemory {
         private boolean resolving;
         private final Set<String> rejoining = new HashSet<>(0);
         private long foundingSinceMs = NEVER;
+        private long stateCheckedMs = NEVER;
     }
 
     private final Map<String, OfGroup> groups = new HashMap<>();
@@ -86,6 +87,17 @@ final class ConsumerGroupMemory {
 
     void foundingSince(String groupId, long nowMs) {
         of(groupId).foundingSinceMs = nowMs;
+    }
+
+    /// Whether the share coordinators are to be asked now if they still have the group's state: at the first call,
+    /// and then once in an interval.
+    boolean takeStateCheck(String groupId, long nowMs, long intervalMs) {
+        var it = of(groupId);
+        boolean due = it.stateCheckedMs == NEVER || Math.abs(nowMs - it.stateCheckedMs) >= intervalMs;
+        if (due) {
+            it.stateCheckedMs = nowMs;
+        }
+        return due;
     }
 
     /// The member of the classic protocol has been told to join again, and has its rebalance time-out for it.

@@ -38,6 +38,7 @@ public final class ShareGroupCoordinator {
     private final ShareGroupState state;
     private final Time time;
     private final Executor executor;
+    private final LostShareState lostState;
 
     /// @param executor where the share coordinators are asked and heard: no shard calls another
     public ShareGroupCoordinator(GroupCoordinator groups, ShareGroupState state, Time time, Executor executor) {
@@ -45,6 +46,7 @@ public final class ShareGroupCoordinator {
         this.state = state;
         this.time = time;
         this.executor = executor;
+        this.lostState = new LostShareState(groups, state, executor);
     }
 
     // ---- members ----
@@ -66,6 +68,7 @@ public final class ShareGroupCoordinator {
                                 reply,
                                 // Whatever comes of it, the member's next heartbeats find out.
                                 question -> found(question, results -> {}),
+                                partitions -> lostState.check(request.groupId(), partitions),
                                 time.milliseconds()),
                 error -> reply.complete(ShareGroups.error(error, null)));
     }

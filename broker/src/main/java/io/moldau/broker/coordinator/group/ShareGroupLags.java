@@ -95,7 +95,13 @@ public final class ShareGroupLags {
                     .setTopics(unknown));
             return;
         }
-        var question = new ReadShareGroupStateSummaryRequestData()
+        executor.execute(() -> state.summary(summaryRequest(groupId, partitions))
+                .thenAcceptAsync(summary -> withEnds(groupId, summary, unknown, reply), executor));
+    }
+
+    static ReadShareGroupStateSummaryRequestData summaryRequest(
+            String groupId, Map<Uuid, ? extends Collection<Integer>> partitions) {
+        return new ReadShareGroupStateSummaryRequestData()
                 .setGroupId(groupId)
                 .setTopics(partitions.entrySet().stream()
                         .map(topic -> new ReadStateSummaryData()
@@ -104,8 +110,6 @@ public final class ShareGroupLags {
                                         .map(partition -> new PartitionData().setPartition(partition))
                                         .toList()))
                         .toList());
-        executor.execute(() -> state.summary(question)
-                .thenAcceptAsync(summary -> withEnds(groupId, summary, unknown, reply), executor));
     }
 
     private void withEnds(

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 /// records, answers and timers.
 final class ShareOperations {
 
+    private static final long STATE_CHECK_INTERVAL_MS = 60_000;
+
     private final GroupTable groups;
+    private final ConsumerGroupMemory memory;
     private final ShareGroups members;
     private final ShareOffsets offsets;
     private final PlannedChanges changes;
@@ -34,6 +37,7 @@ final class ShareOperations {
             PlannedChanges changes) {
         this.changes = changes;
         this.groups = groups;
+        this.memory = memory;
         this.members = new ShareGroups(groups, config, surroundings, memory);
         this.offsets = new ShareOffsets(groups, surroundings);
     }
@@ -43,17 +47,24 @@ final class ShareOperations {
     }
 
     /// @param founder where state for new partitions is asked for
+    /// @param checker gets the initialized partitions from time to time, see [LostShareState]
     CoordinatorResult heartbeat(
             MemberContext context,
             ShareGroupHeartbeatRequestData request,
             Reply<ShareGroupHeartbeatResponseData> reply,
             Reply<InitializeShareGroupStateRequestData> founder,
+            Reply<Map<Uuid, Set<Integer>>> checker,
             long nowMs) {
         return changes.planned(request.groupId(), reply, ShareGroups::error, out -> {
             boolean subscribes = request.subscribedTopicNames() != null || request.rackId() != null;
             groups.admission()
                     .admitHeartbeat(groups.find(request.groupId()), request.memberEpoch(), subscribes, request);
             members.heartbeat(context, request, reply, founder, nowMs, out);
+            if (groups.find(request.groupId()) instanceof ShareGroup group
+                    && !group.partitions().initialized().isEmpty()
+                    && memory.takeStateCheck(request.groupId(), nowMs, STATE_CHECK_INTERVAL_MS)) {
+                out.then(new ShareStateQuestion<>(checker, initialized(group)));
+            }
         });
     }
 
@@ -62,6 +73,13 @@ final class ShareOperations {
             String groupId, Map<Uuid, Set<Integer>> founded, Map<Uuid, Set<Integer>> refused, Reply<Errors> done) {
         var out = new CoordinatorResult.Builder();
         offsets.onFounded(groupId, founded, refused, done, out);
+        return out.build();
+    }
+
+    /// See [ShareOffsets#onLost].
+    CoordinatorResult onStateLost(String groupId, Map<Uuid, Set<Integer>> lost) {
+        var out = new CoordinatorResult.Builder();
+        offsets.onLost(groupId, lost, out);
         return out.build();
     }
 
@@ -103,10 +121,14 @@ final class ShareOperations {
 
     /// The partitions that a share group has state of; none of a group of another kind, or of none.
     CoordinatorResult partitions(String groupId, Reply<Map<Uuid, Set<Integer>>> reply) {
-        var partitions = new TreeMap<Uuid, Set<Integer>>();
-        if (groups.map().committed(groupId) instanceof ShareGroup group) {
-            group.partitions().initialized().forEach((id, topic) -> partitions.put(id, topic.partitions()));
-        }
+        Map<Uuid, Set<Integer>> partitions =
+                groups.map().committed(groupId) instanceof ShareGroup group ? initialized(group) : Map.of();
         return new CoordinatorResult.Builder().answer(reply, partitions).build();
+    }
+
+    private static Map<Uuid, Set<Integer>> initialized(ShareGroup group) {
+        var partitions = new TreeMap<Uuid, Set<Integer>>();
+        group.partitions().initialized().forEach((id, topic) -> partitions.put(id, topic.partitions()));
+        return partitions;
     }
 }

@@ -10,6 +10,9 @@ import io.moldau.wire.message.AlterShareGroupOffsetsRequestData.AlterShareGroupO
 import io.moldau.wire.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import io.moldau.wire.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import io.moldau.wire.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
+import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData;
+import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData.PartitionResult;
+import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult;
 import io.moldau.wire.message.ShareGroupHeartbeatRequestData;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +45,35 @@ class ShareGroupsTest {
         assertThat(ShareHarness.assigned(next)).isEqualTo(Map.of(topic, Set.of(0, 1)));
         assertThat(it.heartbeat(it.beat("a", 3)).assignment()).isNull();
         assertThat(it.questions()).isEmpty();
+    }
+
+    @Test
+    void aPartitionWhoseStateIsLostIsInitializedAgain() {
+        var topic = it.base().topic("t", 2);
+        it.settle("a", "t");
+        assertThat(it.checks()).containsExactly(Map.of(topic, Set.of(0, 1)));
+        var summary = new ReadShareGroupStateSummaryResponseData();
+        summary.results()
+                .add(new ReadStateSummaryResult()
+                        .setTopicId(topic)
+                        .setPartitions(List.of(
+                                new PartitionResult()
+                                        .setPartition(0)
+                                        .setStateEpoch(2)
+                                        .setStartOffset(-1),
+                                new PartitionResult()
+                                        .setPartition(0)
+                                        .setStartOffset(-1)
+                                        .setErrorCode(Errors.NOT_COORDINATOR.code()),
+                                new PartitionResult().setPartition(1).setStartOffset(-1))));
+
+        it.base().run(it.base().shard().shares().onStateLost(GROUP, LostShareState.missing(summary)));
+        it.heartbeat(it.beat("a", it.group().member("a").epoch()));
+
+        assertThat(it.group().partitions().isInitialized(topic, 0)).isTrue();
+        assertThat(it.group().partitions().isInitializing(topic, 1)).isTrue();
+        it.settle("a");
+        assertThat(it.group().member("a").assignment().partitions()).isEqualTo(Map.of(topic, Set.of(0, 1)));
     }
 
     @Test

@@ -30,6 +30,7 @@ final class ShareHarness {
 
     private final GroupHarness base;
     private final List<InitializeShareGroupStateRequestData> questions = new ArrayList<>();
+    private final List<Map<Uuid, Set<Integer>>> checks = new ArrayList<>();
 
     /// @param assignmentIntervalMs of the group
     ShareHarness(GroupCoordinatorConfig config, long seed, int assignmentIntervalMs) {
@@ -67,7 +68,7 @@ final class ShareHarness {
         var answer = new Answer<ShareGroupHeartbeatResponseData>();
         base.run(base.shard()
                 .shares()
-                .heartbeat(GroupHarness.context(1), request, answer, questions::add, base.nowMs()));
+                .heartbeat(GroupHarness.context(1), request, answer, questions::add, checks::add, base.nowMs()));
         return answer;
     }
 
@@ -108,6 +109,10 @@ final class ShareHarness {
 
     List<InitializeShareGroupStateRequestData> questions() {
         return questions;
+    }
+
+    List<Map<Uuid, Set<Integer>>> checks() {
+        return checks;
     }
 
     /// Founds the state that was asked for.
