@@ -221,19 +221,6 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                 .filter(id -> !image.cluster().isUnfenced(id) && id != partitions.localId())
                 .sorted()
                 .toList();
-        if (image.isRecoveryUnfinished()) {
-            hazards.raise(
-                    Hazard.NO_COMPLETE_REPLICA,
-                    SUBJECT,
-                    "After the recovery of the quorum, partitions get a leader once all their replicas have reported. "
-                            + (absent.isEmpty()
-                                    ? "If this persists, check for a failed log directory or a corrupt log with"
-                                            + " 'moldau doctor'."
-                                    : "Start the brokers " + absent + " with their data.")
-                            + " Only if a broker's data is gone for good, 'moldau quorum recover --without-broker ID"
-                            + " --confirm' goes on without it and loses the records that it alone has.");
-            return;
-        }
         for (var partition : waiting) {
             if (logs.get(partition.getKey().topicPartition()) instanceof PartitionLog log
                     && log.refusal() != null
@@ -248,6 +235,19 @@ public final class LeaderlessReplicas implements MetadataPublisher {
                                 + " false when this broker stops. The cause: " + log.refusal());
                 return;
             }
+        }
+        if (image.isRecoveryUnfinished()) {
+            hazards.raise(
+                    Hazard.NO_COMPLETE_REPLICA,
+                    SUBJECT,
+                    "After the recovery of the quorum, partitions get a leader once all their replicas have reported. "
+                            + (absent.isEmpty()
+                                    ? "If this persists, check for a failed log directory or a corrupt log with"
+                                            + " 'moldau doctor'."
+                                    : "Start the brokers " + absent + " with their data.")
+                            + " Only if a broker's data is gone for good, 'moldau quorum recover --without-broker ID"
+                            + " --confirm' goes on without it and loses the records that it alone has.");
+            return;
         }
         TopicIdPartition example = waiting.stream()
                 .map(Map.Entry::getKey)

@@ -75,12 +75,20 @@ public final class LogRenewal {
     /// Whether a corrupt log gives up its role although no other replica is in sync. It would otherwise block the
     /// election of an eligible leader, or of a log that the reports show to have all its records.
     ///
+    /// @param skipped brokers that an operator goes on without, whose logs count as empty
     /// @param endIsKnown whether it can report where it ended
-    static boolean mayResign(PartitionRegistration partition, int localId, IntPredicate active, boolean endIsKnown) {
+    static boolean mayResign(
+            PartitionRegistration partition,
+            int localId,
+            IntPredicate active,
+            IntPredicate skipped,
+            boolean endIsKnown) {
         List<Integer> others =
                 partition.replicas().stream().filter(id -> id != localId).toList();
         return others.stream().anyMatch(id -> partition.elr().contains(id) && active.test(id))
-                || (endIsKnown && !others.isEmpty() && others.stream().allMatch(active::test));
+                || (endIsKnown
+                        && others.stream().anyMatch(active::test)
+                        && others.stream().allMatch(active.or(skipped)::test));
     }
 
     /// The number of other replicas that are in sync and running.
@@ -185,8 +193,10 @@ public final class LogRenewal {
             case KEEP -> {
                 PartitionRegistration registration = partitions.registration(partition);
                 IntPredicate active = partitions.image().cluster()::isActive;
+                IntPredicate skipped = partitions.image().history().recovery()::skips;
                 if (registration != null
-                        && mayResign(registration, partitions.localId(), active, log.isRefusedWithKnownEnd())) {
+                        && mayResign(
+                                registration, partitions.localId(), active, skipped, log.isRefusedWithKnownEnd())) {
                     giveUp(log);
                 } else if (registration != null
                         && !registration.directory(partitions.localId()).equals(PartitionRegistration.LOST)) {

@@ -61,15 +61,20 @@ class LogRenewalTest {
     @Test
     void aCorruptLogResignsIfAnotherCanBeShownToReplaceIt() {
         var withEligible = partition(1, List.of(1), List.of(2), DIRECTORY);
-        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 2)::contains, false))
+        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 2)::contains, _ -> false, false))
                 .isTrue();
-        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 3)::contains, true))
+        assertThat(LogRenewal.mayResign(withEligible, 1, Set.of(1, 3)::contains, _ -> false, true))
                 .isFalse();
 
         var alone = partition(1, List.of(1), List.of(), DIRECTORY);
-        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, true)).isTrue();
-        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, false)).isFalse();
-        assertThat(LogRenewal.mayResign(alone, 1, Set.of(1, 2)::contains, true)).isFalse();
+        assertThat(LogRenewal.mayResign(alone, 1, Set.of(1, 2)::contains, id -> id == 3, true))
+                .isTrue();
+        assertThat(LogRenewal.mayResign(alone, 1, id -> id == 1, id -> id != 1, true))
+                .isFalse();
+        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, _ -> false, true)).isTrue();
+        assertThat(LogRenewal.mayResign(alone, 1, _ -> true, _ -> false, false)).isFalse();
+        assertThat(LogRenewal.mayResign(alone, 1, Set.of(1, 2)::contains, _ -> false, true))
+                .isFalse();
     }
 
     @Test

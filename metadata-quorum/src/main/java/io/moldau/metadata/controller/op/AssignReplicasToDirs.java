@@ -117,7 +117,8 @@ public final class AssignReplicasToDirs {
         return others.stream().anyMatch(partition.isr()::contains)
                 || others.stream().filter(partition.elr()::contains).anyMatch(mayLead)
                 || ((rules.mode() != LeaderElector.Mode.UNCLEAN || rules.eligibleLeaders())
-                        && !others.isEmpty()
-                        && others.stream().allMatch(willReport));
+                        && others.stream().anyMatch(willReport)
+                        && others.stream()
+                                .allMatch(willReport.or(image.history().recovery()::skips)));
     }
 }

@@ -10,7 +10,8 @@ public final class ErrorRemedy {
             "Ask the cluster's administrator for an ACL ('moldau acls list' shows them), or"
                     + " authenticate as another principal in the client's properties.";
     private static final String CLIENT_BUG =
-            "The client violates the protocol: upgrade it, and compare its log with the broker's at" + " that time.";
+            "If the message names no cause, the client violates the protocol: upgrade it, and compare its log with"
+                    + " the broker's at that time.";
     private static final String BETWEEN_NODES =
             "This error occurs between nodes, which retry. If it persists, check 'moldau doctor' and"
                     + " the nodes' logs.";
