@@ -9,6 +9,7 @@ import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
 import io.moldau.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +103,59 @@ class ShareStateClusterTest {
                 }
             }
         }
+    }
+
+    /// A power loss can take the state and keep the group's record that it exists.
+    @Test
+    void aGroupGetsNewStateForWhatItHasLost() throws Exception {
+        var cluster = TestCluster.combined(data, 1)
+                .set(1, "share.coordinator.state.topic.num.partitions", "1")
+                .set(1, "offsets.topic.num.partitions", "1")
+                .set(1, "group.share.min.heartbeat.interval.ms", "100")
+                .set(1, "group.share.heartbeat.interval.ms", "100");
+        try (cluster;
+                Admin admin =
+                        Admin.create(Map.of("bootstrap.servers", cluster.start().bootstrapServers()))) {
+            var id = admin.createTopics(List.of(new NewTopic("t", 1, (short) 1)))
+                    .topicId("t")
+                    .get();
+            var requests =
+                    new ShareRequests("g", new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()), 0);
+            joinUntilStarted(cluster, requests);
+
+            state(cluster, 1).delete(requests.delete()).get(60, TimeUnit.SECONDS);
+            assertThat(startOffset(cluster, requests)).isEqualTo(-1);
+            cluster.stop(1);
+            cluster.start();
+
+            joinUntilStarted(cluster, requests);
+            assertThat(startOffset(cluster, requests)).isZero();
+        }
+    }
+
+    /// The start offset is stored by the first fetch that succeeds.
+    private static void joinUntilStarted(TestCluster cluster, ShareRequests requests) {
+        try (var consumer = new KafkaShareConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "g"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of("t"));
+            Await.until("a start offset", Duration.ofMinutes(1), () -> {
+                consumer.poll(Duration.ofMillis(100));
+                return startOffset(cluster, requests) >= 0;
+            });
+        }
+    }
+
+    private static long startOffset(TestCluster cluster, ShareRequests requests) throws Exception {
+        return state(cluster, 1)
+                .summary(requests.summary())
+                .get(60, TimeUnit.SECONDS)
+                .results()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .startOffset();
     }
 
     /// What no state needs any more goes.
