@@ -7,6 +7,8 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.space.SpaceLevel;
 import io.moldau.log.storage.StorageException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -25,6 +27,7 @@ public final class LogMaintenance {
     private static final long DELETING_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private static final long LATE_DELETING_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+    private static final long RECOVERY_POINTS_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long LATE_MS = 10_000;
     private static final long ANY_TIME = Long.MAX_VALUE - 1;
 
@@ -34,6 +37,7 @@ public final class LogMaintenance {
     private final LogDirs dirs;
     private final LogDirsConfig config;
     private final ProducerEviction producerEviction;
+    private final Queue<PartitionLog> recoveryPointsDue = new ArrayDeque<>();
     private long nextSaveMs;
     private long nextOffsetCheckpointMs;
     private long nextRetentionMs;
@@ -69,7 +73,9 @@ public final class LogMaintenance {
         }
         if (nowMs >= nextOffsetCheckpointMs) {
             nextOffsetCheckpointMs = Durations.afterMs(nowMs, config.recoveryPointCheckpointIntervalMs());
-            dirs.logs().forEach(log -> attempt(log::advanceRecoveryPoint));
+            if (recoveryPointsDue.isEmpty()) {
+                recoveryPointsDue.addAll(dirs.logs());
+            }
             attempt(dirs::writeOffsetCheckpoints);
         }
         if (nowMs >= nextRetentionMs || nowMs >= nextPressedRetentionMs && dirs.isShortOfSpace()) {
@@ -81,7 +87,16 @@ public final class LogMaintenance {
             nextProducerExpiryMs = Durations.afterMs(nowMs, config.producerIdCheckIntervalMs());
             dirs.logs().forEach(log -> log.expireProducers(nowMs));
         }
+        advanceRecoveryPoints();
         deleteDoomed(nowMs);
+    }
+
+    /// Each flushed log takes fsyncs, so the rest wait for the next round.
+    private void advanceRecoveryPoints() {
+        long until = time.nanoseconds() + RECOVERY_POINTS_NANOS;
+        while (!recoveryPointsDue.isEmpty() && time.nanoseconds() - until < 0) {
+            attempt(recoveryPointsDue.remove()::advanceRecoveryPoint);
+        }
     }
 
     /// Deletions make the disk busy, and whoever else wants something of it slow; and they keep
