@@ -137,21 +137,31 @@ public final class ProducerRecovery {
             for (int i = 0; i + 1 < first.size(); i++) {
                 long next = first.get(i + 1).baseOffset();
                 if (next > fromOffset) {
-                    // Recovery does not check a segment below the log start, which may be torn.
                     read(first.get(i), first.get(i).sizeInBytes(), next <= logStartOffset);
                 }
             }
             read(first.getLast(), endInLast, false);
         }
 
-        private void read(LogSegment segment, int end, boolean checkCrc) throws IOException {
-            int position = fromOffset <= segment.baseOffset() ? 0 : segment.positionOf(fromOffset, end, scratch);
-            if (position >= 0) {
-                scan.scan(segment, position, end, checkCrc, (batch, _) -> {
-                    note(segment, batch);
-                    return true;
-                });
-            }
+        /// Recovery may not have checked the batches below the log start. A torn one leaves a gap up to that start.
+        ///
+        /// @param allDeleted whether the segment ends at or below the log start
+        private void read(LogSegment segment, int end, boolean allDeleted) throws IOException {
+            int position = positionOf(segment, fromOffset, end);
+            int live = allDeleted
+                    ? end
+                    : fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end) : position;
+            BatchScan.Visitor visitor = (batch, _) -> {
+                note(segment, batch);
+                return true;
+            };
+            scan.scan(segment, position, live, true, visitor);
+            scan.scan(segment, live, end, false, visitor);
+        }
+
+        private int positionOf(LogSegment segment, long offset, int end) throws IOException {
+            int position = offset <= segment.baseOffset() ? 0 : segment.positionOf(offset, end, scratch);
+            return position < 0 ? end : position;
         }
 
         void note(LogSegment segment, RecordBatch batch) throws IOException {
@@ -197,11 +207,10 @@ public final class ProducerRecovery {
                     && (fromOffset < segments.getFirst().baseOffset() || states.hasOpenTransactionBelow(gapEnd));
         }
 
-        /// The segments alone are consistent: compaction removes a marker only after its transaction's records. One
-        /// below the log start may have lost a marker, and is left out.
+        /// The records from the log start on are consistent: compaction removes a marker only after its transaction's
+        /// records. Those below it may have lost a marker.
         private ProducerStates fromSegmentsAlone() throws IOException {
-            long from = LogDigest.from(segments, logStartOffset).getFirst().baseOffset();
-            var again = new Replay(new ProducerStates(), logStartOffset, from, Long.MAX_VALUE, nowMs);
+            var again = new Replay(new ProducerStates(), logStartOffset, logStartOffset, Long.MAX_VALUE, nowMs);
             again.read(segments, segments.getLast().sizeInBytes());
             return again.states;
         }

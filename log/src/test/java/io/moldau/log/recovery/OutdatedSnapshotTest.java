@@ -17,6 +17,7 @@ import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,23 @@ class OutdatedSnapshotTest {
         storage.overwrite(FOLDER.resolve("00000000000000000001.log"), new byte[0]);
         storage.delete(FOLDER.resolve("00000000000000000002.snapshot"));
         assertStableAfterRestart();
+    }
+
+    @Test
+    void theDeletedMarkerIsTornInFrontOfIntactRecords() throws Exception {
+        beginTransaction();
+        commit();
+        Path segment = FOLDER.resolve("00000000000000000001.log");
+        int markerEnd = (int) storage.size(segment);
+        write(new BatchBuilder());
+        fixture.log().setHighWatermark(3);
+        fixture.log().advanceLogStartOffset(2);
+        storage.killProcess();
+        byte[] torn = storage.readAll(segment);
+        Arrays.fill(torn, RecordBatch.HEADER_SIZE, markerEnd, (byte) 0);
+        storage.overwrite(segment, torn);
+        assertStableAfterRestart();
+        assertThat(LogFixture.records(fixture.log())).hasSize(2);
     }
 
     @Test
