@@ -10,6 +10,7 @@ import io.moldau.common.Uuid;
 import io.moldau.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,30 +125,42 @@ class ShareStateClusterTest {
                     .get();
             var requests =
                     new ShareRequests("g", new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()), 0);
-            joinUntilStarted(cluster, requests);
+            try (var consumer = member(cluster)) {
+                Await.until("a start offset", Duration.ofMinutes(1), () -> {
+                    consumer.poll(Duration.ofMillis(100));
+                    return startOffset(cluster, requests) >= 0;
+                });
+            }
+            try (var producer = new KafkaProducer<>(
+                    Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                    new StringSerializer(),
+                    new StringSerializer())) {
+                producer.send(new ProducerRecord<>("t", "job")).get();
+            }
 
             state(cluster, 1).delete(requests.delete()).get(60, TimeUnit.SECONDS);
             assertThat(startOffset(cluster, requests)).isEqualTo(-1);
             cluster.stop(1);
             cluster.start();
 
-            joinUntilStarted(cluster, requests);
-            assertThat(startOffset(cluster, requests)).isZero();
+            var jobs = new ArrayList<String>();
+            try (var consumer = member(cluster)) {
+                Await.until("the job", Duration.ofMinutes(2), () -> {
+                    consumer.poll(Duration.ofMillis(100)).forEach(record -> jobs.add(record.value()));
+                    return !jobs.isEmpty();
+                });
+            }
+            assertThat(jobs).containsExactly("job");
         }
     }
 
-    /// The start offset is stored by the first fetch that succeeds.
-    private static void joinUntilStarted(TestCluster cluster, ShareRequests requests) {
-        try (var consumer = new KafkaShareConsumer<>(
+    private static KafkaShareConsumer<String, String> member(TestCluster cluster) {
+        var consumer = new KafkaShareConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "g"),
                 new StringDeserializer(),
-                new StringDeserializer())) {
-            consumer.subscribe(List.of("t"));
-            Await.until("a start offset", Duration.ofMinutes(1), () -> {
-                consumer.poll(Duration.ofMillis(100));
-                return startOffset(cluster, requests) >= 0;
-            });
-        }
+                new StringDeserializer());
+        consumer.subscribe(List.of("t"));
+        return consumer;
     }
 
     private static long startOffset(TestCluster cluster, ShareRequests requests) throws Exception {

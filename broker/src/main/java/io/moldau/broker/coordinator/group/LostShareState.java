@@ -3,65 +3,80 @@ package io.moldau.broker.coordinator.group;
 import io.moldau.broker.share.ShareGroupState;
 import io.moldau.common.Errors;
 import io.moldau.common.Uuid;
+import io.moldau.wire.message.InitializeShareGroupStateRequestData;
+import io.moldau.wire.message.InitializeShareGroupStateRequestData.InitializeStateData;
+import io.moldau.wire.message.InitializeShareGroupStateRequestData.PartitionData;
 import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData;
+import io.moldau.wire.message.ReadShareGroupStateSummaryResponseData.PartitionResult;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds partitions that a share group counts as initialized although their state is gone. The two facts are in
-/// different logs, so a power loss can keep only one. No record of such a partition could be delivered again.
+/// Replaces state that a share group counts as initialized although it is gone. The two facts are in different logs,
+/// so a power loss can keep only one. No record of such a partition could be delivered again.
 ///
 /// Thread-safe.
 final class LostShareState {
 
     private static final Logger LOG = LoggerFactory.getLogger(LostShareState.class);
 
-    private final GroupCoordinator groups;
+    /// Below the epoch of a group that has had a member, so any state that was initialized meanwhile fences it.
+    private static final int STATE_EPOCH = 1;
+
     private final ShareGroupState state;
     private final Executor executor;
 
-    LostShareState(GroupCoordinator groups, ShareGroupState state, Executor executor) {
-        this.groups = groups;
+    LostShareState(ShareGroupState state, Executor executor) {
         this.state = state;
         this.executor = executor;
     }
 
-    /// Has the group initialize those of the partitions again that have no state.
+    /// Initializes those of the partitions again that have no state. The next check repeats what fails.
     void check(String groupId, Map<Uuid, Set<Integer>> initialized) {
         executor.execute(() -> state.summary(ShareGroupLags.summaryRequest(groupId, initialized))
-                .thenAcceptAsync(summary -> report(groupId, missing(summary)), executor));
+                .thenAcceptAsync(summary -> initialize(replacement(groupId, summary)), executor));
     }
 
-    private void report(String groupId, Map<Uuid, Set<Integer>> lost) {
-        if (!lost.isEmpty()) {
+    private void initialize(InitializeShareGroupStateRequestData request) {
+        for (var topic : request.topics()) {
             LOG.warn(
-                    "A share group has lost its state and starts by share.auto.offset.reset group={} partitions={}",
-                    groupId,
-                    lost);
-            groups.submit(
-                    groupId,
-                    shard -> shard.shares().onStateLost(groupId, lost),
-                    error -> LOG.debug("The next check repeats it group={} error={}", groupId, error));
+                    "A share group has lost its state and restarts at the log start group={} topicId={} partitions={}",
+                    request.groupId(),
+                    topic.topicId(),
+                    topic.partitions().stream().map(PartitionData::partition).toList());
+        }
+        if (!request.topics().isEmpty()) {
+            var _ = state.initialize(request);
         }
     }
 
-    /// A state that exists has the epoch of its group, which is at least 1.
-    static Map<Uuid, Set<Integer>> missing(ReadShareGroupStateSummaryResponseData summary) {
-        var missing = new TreeMap<Uuid, Set<Integer>>();
+    /// The group's position is unknown, so only the log start skips no record.
+    static InitializeShareGroupStateRequestData replacement(
+            String groupId, ReadShareGroupStateSummaryResponseData summary) {
+        var request = new InitializeShareGroupStateRequestData().setGroupId(groupId);
         for (var topic : summary.results()) {
-            for (var partition : topic.partitions()) {
-                if (partition.errorCode() == Errors.NONE.code()
-                        && partition.stateEpoch() == 0
-                        && partition.startOffset() < 0) {
-                    missing.computeIfAbsent(topic.topicId(), _ -> new TreeSet<>())
-                            .add(partition.partition());
-                }
+            List<PartitionData> lost = topic.partitions().stream()
+                    .filter(LostShareState::isMissing)
+                    .map(it -> new PartitionData()
+                            .setPartition(it.partition())
+                            .setStateEpoch(STATE_EPOCH)
+                            .setStartOffset(0))
+                    .toList();
+            if (!lost.isEmpty()) {
+                request.topics()
+                        .add(new InitializeStateData()
+                                .setTopicId(topic.topicId())
+                                .setPartitions(lost));
             }
         }
-        return missing;
+        return request;
+    }
+
+    /// A state that exists has an epoch of at least 1.
+    private static boolean isMissing(PartitionResult summary) {
+        return summary.errorCode() == Errors.NONE.code() && summary.stateEpoch() == 0 && summary.startOffset() < 0;
     }
 }

@@ -46,7 +46,7 @@ public final class ShareGroupCoordinator {
         this.state = state;
         this.time = time;
         this.executor = executor;
-        this.lostState = new LostShareState(groups, state, executor);
+        this.lostState = new LostShareState(state, executor);
     }
 
     // ---- members ----

@@ -85,13 +85,6 @@ final class ShareOffsets {
         out.then(Completion.answer(done, Errors.NONE, ClassicGroups::storeError));
     }
 
-    /// The share coordinators have no state of these partitions. The next heartbeat initializes them again.
-    void onLost(String groupId, Map<Uuid, Set<Integer>> lost, CoordinatorResult.Builder out) {
-        if (groups.find(groupId) instanceof ShareGroup group) {
-            update(group, group.partitions().lost(lost), out);
-        }
-    }
-
     private static void update(ShareGroup group, SharePartitions partitions, CoordinatorResult.Builder out) {
         if (!partitions.equals(group.partitions())) {
             out.write(ShareGroupRecords.partitions(group.groupId(), partitions));

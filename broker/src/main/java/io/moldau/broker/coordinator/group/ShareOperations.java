@@ -76,13 +76,6 @@ final class ShareOperations {
         return out.build();
     }
 
-    /// See [ShareOffsets#onLost].
-    CoordinatorResult onStateLost(String groupId, Map<Uuid, Set<Integer>> lost) {
-        var out = new CoordinatorResult.Builder();
-        offsets.onLost(groupId, lost, out);
-        return out.build();
-    }
-
     /// See [ShareOffsets#onDeleted].
     CoordinatorResult onStateDeleted(String groupId, Set<Uuid> deleted, Reply<Errors> done) {
         var out = new CoordinatorResult.Builder();

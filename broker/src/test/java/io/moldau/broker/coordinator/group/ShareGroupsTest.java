@@ -48,32 +48,34 @@ class ShareGroupsTest {
     }
 
     @Test
-    void aPartitionWhoseStateIsLostIsInitializedAgain() {
+    void theStateIsCheckedOnceAMinute() {
         var topic = it.base().topic("t", 2);
         it.settle("a", "t");
         assertThat(it.checks()).containsExactly(Map.of(topic, Set.of(0, 1)));
+
+        for (int seconds = 0; seconds < 60; seconds++) {
+            it.base().advance(1_000);
+            it.settle("a");
+        }
+
+        assertThat(it.checks()).hasSize(2);
+    }
+
+    @Test
+    void onlyStateThatIsKnownToBeMissingIsReplaced() {
+        var unused = new PartitionResult().setPartition(0).setStateEpoch(2).setStartOffset(-1);
+        var unknown =
+                new PartitionResult().setPartition(1).setStartOffset(-1).setErrorCode(Errors.NOT_COORDINATOR.code());
+        var missing = new PartitionResult().setPartition(2).setStartOffset(-1);
         var summary = new ReadShareGroupStateSummaryResponseData();
-        summary.results()
-                .add(new ReadStateSummaryResult()
-                        .setTopicId(topic)
-                        .setPartitions(List.of(
-                                new PartitionResult()
-                                        .setPartition(0)
-                                        .setStateEpoch(2)
-                                        .setStartOffset(-1),
-                                new PartitionResult()
-                                        .setPartition(0)
-                                        .setStartOffset(-1)
-                                        .setErrorCode(Errors.NOT_COORDINATOR.code()),
-                                new PartitionResult().setPartition(1).setStartOffset(-1))));
+        summary.results().add(new ReadStateSummaryResult().setPartitions(List.of(unused, unknown, missing)));
 
-        it.base().run(it.base().shard().shares().onStateLost(GROUP, LostShareState.missing(summary)));
-        it.heartbeat(it.beat("a", it.group().member("a").epoch()));
+        var request = LostShareState.replacement(GROUP, summary);
 
-        assertThat(it.group().partitions().isInitialized(topic, 0)).isTrue();
-        assertThat(it.group().partitions().isInitializing(topic, 1)).isTrue();
-        it.settle("a");
-        assertThat(it.group().member("a").assignment().partitions()).isEqualTo(Map.of(topic, Set.of(0, 1)));
+        assertThat(request.topics().getFirst().partitions()).singleElement().satisfies(partition -> {
+            assertThat(partition.partition()).isEqualTo(2);
+            assertThat(partition.startOffset()).isZero();
+        });
     }
 
     @Test

@@ -79,11 +79,6 @@ public record SharePartitions(
         return new SharePartitions(without(initializing, partitions), initialized, deleting);
     }
 
-    /// The state of these is gone, so they have to be initialized again.
-    public SharePartitions lost(Map<Uuid, Set<Integer>> partitions) {
-        return new SharePartitions(initializing, without(initialized, partitions), deleting);
-    }
-
     private static SortedMap<Uuid, Topic> without(SortedMap<Uuid, Topic> topics, Map<Uuid, Set<Integer>> partitions) {
         var rest = new TreeMap<>(topics);
         partitions.forEach((id, indexes) -> rest.computeIfPresent(id, (key, topic) -> topic.without(indexes)));
