@@ -450,7 +450,11 @@ public final class LogLoader {
         var segment = segments.get(first);
         int position = 0;
         long offset = segment.baseOffset();
-        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0 && abortedAreKnown) {
+        if (!abortedAreKnown) {
+            // The walk builds it again, also for the part that is not checked.
+            segment.resetTransactionIndex();
+        }
+        if (checkFrom() > segment.baseOffset() && segment.sizeInBytes() > 0) {
             segment.loadIndexesUpTo(checkFrom(), scratch);
             position = soundPosition(segment, checkFrom());
             if (known.soundUpTo() < checkFrom() && !hasLiveBatchAt(segment, position)) {

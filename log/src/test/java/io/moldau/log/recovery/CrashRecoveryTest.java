@@ -271,8 +271,9 @@ class CrashRecoveryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void corruptBatchesDoNotCostTheFlushedRecordsAfterThemInAPowerCut(boolean deleted) throws Exception {
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void corruptBatchesDoNotCostTheFlushedRecordsAfterThemInAPowerCut(boolean deleted, boolean tornIndex)
+            throws Exception {
         var fixture = new LogFixture(storage, DIRECTORY, time);
         for (int i = 0; i < 3; i++) {
             fixture.append(fixture.batch(1));
@@ -291,6 +292,9 @@ class CrashRecoveryTest {
             }
         }
         storage.cutPower(SimulatedStorage.Unforced.LOST);
+        if (tornIndex) {
+            storage.replace(DIRECTORY.resolve("topic-0/00000000000000000000.txnindex"), new byte[20], true);
+        }
 
         var log = fixture.reopen();
 
