@@ -36,6 +36,12 @@ final class ActiveSegment {
     LogSegment forBatches(int size, long maxTimestamp, long firstOffset, long lastOffset, long nowMs)
             throws IOException {
         var active = current();
+        long start = content.state().view().localLogStartOffset();
+        if (active.sizeInBytes() == 0 && active.baseOffset() < start && firstOffset >= start) {
+            // It was created for a batch that begins below the log start and was not written. Recovery would take
+            // any other first batch for a torn one.
+            active = roll(start, nowMs);
+        }
         if (settings.rollPolicy().mustRoll(active, size, maxTimestamp, lastOffset, nowMs)
                 && !(active.canHold(lastOffset)
                         && size <= Integer.MAX_VALUE - active.sizeInBytes()

@@ -20,6 +20,7 @@ import io.moldau.log.storage.StorageException;
 import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
+import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.Compression;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
@@ -300,6 +301,25 @@ class CrashRecoveryTest {
 
         assertThat(log.logEndOffset()).isEqualTo(3);
         assertThat(LogFixture.bytes(log, 2, 3).remaining()).isPositive();
+    }
+
+    @Test
+    void recordsSurviveAKillAfterAFullDiskRefusedABatchAcrossTheLogStart() {
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.log().truncateFullyAndStartAt(1);
+        var across = new BatchBuilder()
+                .partitionLeaderEpoch(0)
+                .append(time.milliseconds(), null, new byte[1])
+                .append(time.milliseconds(), null, new byte[200_000])
+                .build();
+        storage.quota(100_000);
+        assertThatThrownBy(() -> fixture.log().appendAsFollower(across)).isInstanceOf(ApiException.class);
+        storage.quota(Long.MAX_VALUE);
+
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+
+        assertThat(LogFixture.records(fixture.reopen())).hasSize(1);
     }
 
     @Test
