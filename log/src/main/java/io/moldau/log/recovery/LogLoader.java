@@ -33,6 +33,10 @@ public final class LogLoader {
             + ". If another program wrote these files, stop the broker and move moldau-log-checkpoint and"
             + " moldau-log-journal-* out of the log directory";
 
+    /// Exists while the transaction indexes are rebuilt, since empty ones look intact. Releases that do not know it
+    /// delete it as a temporary file.
+    private static final String REBUILD_MARKER = "transaction-index-rebuild.tmp";
+
     private final LogStorage storage;
     private final Path directory;
     private final Uuid topicId;
@@ -144,7 +148,10 @@ public final class LogLoader {
                     0);
         }
         var epochsInFile = readEpochs();
-        abortedAreKnown = abortedAreRight();
+        abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER)) && abortedAreRight();
+        if (!abortedAreKnown) {
+            storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);
+        }
         var knownEpochs = epochsInFile.isPresent() && epochsAreRight(epochsInFile.get()) ? epochsInFile.get() : null;
         long endOffset = known.clean() ? endIfWhole() : -1;
         var walk = endOffset < 0
@@ -152,6 +159,9 @@ public final class LogLoader {
                 : walkFrom(segments, segments.getLast().sizeInBytes(), endOffset, knownEpochs);
         endOffset = walk.nextOffset;
         refuseIfShort(endOffset, segments.getLast(), segments.getLast().sizeInBytes());
+        if (!abortedAreKnown) {
+            finishRebuild();
+        }
         long logStartOffset = logStartOffset();
         if (logStartOffset > endOffset) {
             if (!known.gapsAreLosses()) {
@@ -183,6 +193,15 @@ public final class LogLoader {
                 newestSnapshot,
                 bytesScanned,
                 bytesCut);
+    }
+
+    /// No later flush covers the indexes below the recovery point.
+    private void finishRebuild() throws IOException {
+        for (var segment : segments) {
+            segment.transactionIndex().force();
+        }
+        storage.syncDirectory(directory);
+        storage.delete(directory.resolve(REBUILD_MARKER));
     }
 
     private long logStartOffset() {
@@ -285,6 +304,9 @@ public final class LogLoader {
         completeSwaps();
         var names = storage.list(directory);
         for (var name : names) {
+            if (name.equals(REBUILD_MARKER)) {
+                continue;
+            }
             if (name.endsWith(SegmentFiles.DELETED) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(".tmp")) {
                 storage.delete(directory.resolve(name));
                 continue;
@@ -537,6 +559,7 @@ public final class LogLoader {
                 segment.resetTransactionIndex();
             }
         }
+        producers.requireAllBatches();
         producers.read(sound, position);
         return new Walk(offset, epochs, producers);
     }

@@ -115,6 +115,7 @@ public final class ProducerRecovery {
         private final long rebuiltFrom;
 
         private final long nowMs;
+        private boolean needsAllBatches;
         private long nextFit;
         private long nextOffset;
 
@@ -128,6 +129,11 @@ public final class ProducerRecovery {
             this.fromOffset = fromOffset;
             this.nextOffset = fromOffset;
             this.rebuiltFrom = rebuiltFrom;
+        }
+
+        /// Makes a corrupt batch header fatal. Skipping the batches after it would expose open and aborted records.
+        void requireAllBatches() {
+            needsAllBatches = true;
         }
 
         /// Reads what it needs of the log's first segments.
@@ -156,7 +162,11 @@ public final class ProducerRecovery {
                 return true;
             };
             scan.scan(segment, position, live, true, visitor);
-            scan.scan(segment, live, end, false, visitor);
+            int stop = scan.scan(segment, live, end, false, visitor);
+            if (stop < end && needsAllBatches) {
+                throw new CorruptLogException("'" + segment.path() + "' is corrupt at byte " + stop
+                        + ", so the state of its producers and transactions is unknown. " + CorruptLogException.REMEDY);
+            }
         }
 
         private int positionOf(LogSegment segment, long offset, int end) throws IOException {

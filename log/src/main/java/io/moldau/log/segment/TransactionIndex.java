@@ -351,7 +351,7 @@ public final class TransactionIndex {
         state = State.EMPTY;
     }
 
-    void force() throws IOException {
+    public void force() throws IOException {
         if (unforced && storage.exists(path)) {
             // First, so that what is written meanwhile is not taken for forced.
             unforced = false;
