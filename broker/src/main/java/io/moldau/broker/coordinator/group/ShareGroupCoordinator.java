@@ -39,6 +39,7 @@ public final class ShareGroupCoordinator {
     private final Time time;
     private final Executor executor;
     private final LostShareState lostState;
+    private final ShareStateInitializer initializer;
 
     /// @param executor where the share coordinators are asked and heard: no shard calls another
     public ShareGroupCoordinator(GroupCoordinator groups, ShareGroupState state, Time time, Executor executor) {
@@ -46,6 +47,7 @@ public final class ShareGroupCoordinator {
         this.state = state;
         this.time = time;
         this.executor = executor;
+        this.initializer = new ShareStateInitializer(state, executor);
         this.lostState = new LostShareState(state, executor);
     }
 
@@ -67,7 +69,7 @@ public final class ShareGroupCoordinator {
                                 request,
                                 reply,
                                 // Whatever comes of it, the member's next heartbeats find out.
-                                question -> found(question, results -> {}),
+                                question -> found(question, false, results -> {}),
                                 partitions -> lostState.check(request.groupId(), partitions),
                                 time.milliseconds()),
                 error -> reply.complete(ShareGroups.error(error, null)));
@@ -75,10 +77,14 @@ public final class ShareGroupCoordinator {
 
     /// Has state founded, and tells the group.
     ///
+    /// @param replaces whether state that exists is replaced
     /// @param done called once the group knows
     private void found(
-            InitializeShareGroupStateRequestData question, Consumer<InitializeShareGroupStateResponseData> done) {
-        executor.execute(() -> state.initialize(question)
+            InitializeShareGroupStateRequestData question,
+            boolean replaces,
+            Consumer<InitializeShareGroupStateResponseData> done) {
+        executor.execute(() -> initializer
+                .initialize(question, replaces)
                 .thenAcceptAsync(
                         answer -> {
                             var founded = new TreeMap<Uuid, Set<Integer>>();
@@ -116,7 +122,7 @@ public final class ShareGroupCoordinator {
                     if (question == null) {
                         reply.complete(plan.response());
                     } else {
-                        found(question, answer -> reply.complete(together(plan.response(), answer)));
+                        found(question, true, answer -> reply.complete(together(plan.response(), answer)));
                     }
                 }),
                 error -> reply.complete(ShareOffsets.alterError(error, null)));
