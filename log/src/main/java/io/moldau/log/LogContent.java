@@ -4,6 +4,7 @@ import io.moldau.common.TopicPartition;
 import io.moldau.log.recovery.LoadedLog;
 import io.moldau.log.recovery.LogLoader;
 import io.moldau.log.recovery.OpeningState;
+import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.storage.CorruptLogException;
@@ -216,6 +217,7 @@ final class LogContent {
                             environment.producerIdExpirationMs().getAsInt(),
                             environment.time().milliseconds())
                     .within(environment.producerMemory())
+                    .findingBatchesWith(SegmentCheck::positionOf)
                     .load();
         } catch (CorruptLogException e) {
             LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());

@@ -54,6 +54,7 @@ public final class LogLoader {
     private long bytesCut;
     private boolean namesChanged;
     private boolean abortedAreKnown;
+    private BatchFinder finder = BatchFinder.NONE;
     private ProducerMemory producerMemory = ProducerMemory.unlimited();
 
     public LogLoader(
@@ -78,6 +79,12 @@ public final class LogLoader {
     /// Keeps no more producers than fit.
     public LogLoader within(ProducerMemory memory) {
         producerMemory = memory;
+        return this;
+    }
+
+    /// Replays producer state also where a corrupt batch lies before the first one that it needs.
+    public LogLoader findingBatchesWith(BatchFinder batchFinder) {
+        finder = batchFinder;
         return this;
     }
 
@@ -559,7 +566,7 @@ public final class LogLoader {
                 segment.resetTransactionIndex();
             }
         }
-        producers.requireAllBatches();
+        producers.requireAllBatches(offset, finder);
         producers.read(sound, position);
         return new Walk(offset, epochs, producers);
     }

@@ -83,7 +83,7 @@ public final class ProducerRecovery {
                 new ProducerRecovery(log.storage(), log.directory(), Uuid.ZERO, 0, log.segments(), new TreeSet<>());
         var states = ProducerSnapshot.parse(snapshot, 0, Long.MAX_VALUE).orElseGet(ProducerStates::new);
         recovery.new Replay(states, 0, fromOffset, Long.MAX_VALUE, 0)
-                .read(log.segments().get(index), log.sizeOf(index), false);
+                .read(log.segments().get(index), log.sizeOf(index), Long.MAX_VALUE);
         return ProducerSnapshot.withoutOwner(states);
     }
 
@@ -115,7 +115,8 @@ public final class ProducerRecovery {
         private final long rebuiltFrom;
 
         private final long nowMs;
-        private boolean needsAllBatches;
+        private long requiredUpTo = -1;
+        private BatchFinder finder = BatchFinder.NONE;
         private long nextFit;
         private long nextOffset;
 
@@ -132,8 +133,11 @@ public final class ProducerRecovery {
         }
 
         /// Makes a corrupt batch header fatal. Skipping the batches after it would expose open and aborted records.
-        void requireAllBatches() {
-            needsAllBatches = true;
+        ///
+        /// @param endOffset the offset after the last batch that [#read] is to read
+        void requireAllBatches(long endOffset, BatchFinder batchFinder) {
+            requiredUpTo = endOffset;
+            finder = batchFinder;
         }
 
         /// Reads what it needs of the log's first segments.
@@ -143,35 +147,46 @@ public final class ProducerRecovery {
             for (int i = 0; i + 1 < first.size(); i++) {
                 long next = first.get(i + 1).baseOffset();
                 if (next > fromOffset) {
-                    read(first.get(i), first.get(i).sizeInBytes(), next <= logStartOffset);
+                    read(first.get(i), first.get(i).sizeInBytes(), next);
                 }
             }
-            read(first.getLast(), endInLast, false);
+            read(first.getLast(), endInLast, requiredUpTo < 0 ? Long.MAX_VALUE : requiredUpTo);
         }
 
         /// Recovery may not have checked the batches below the log start. A torn one leaves a gap up to that start.
         ///
-        /// @param allDeleted whether the segment ends at or below the log start
-        private void read(LogSegment segment, int end, boolean allDeleted) throws IOException {
-            int position = positionOf(segment, fromOffset, end);
-            int live = allDeleted
-                    ? end
-                    : fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end) : position;
+        /// @param endOffset the offset after byte `end`
+        private void read(LogSegment segment, int end, long endOffset) throws IOException {
+            int position = positionOf(segment, fromOffset, end, endOffset);
+            int live = fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end, endOffset) : position;
             BatchScan.Visitor visitor = (batch, _) -> {
                 note(segment, batch);
                 return true;
             };
             scan.scan(segment, position, live, true, visitor);
             int stop = scan.scan(segment, live, end, false, visitor);
-            if (stop < end && needsAllBatches) {
-                throw new CorruptLogException("'" + segment.path() + "' is corrupt at byte " + stop
-                        + ", so the state of its producers and transactions is unknown. " + CorruptLogException.REMEDY);
+            if (stop < end && requiredUpTo >= 0) {
+                throw corrupt(segment, "byte " + stop);
             }
         }
 
-        private int positionOf(LogSegment segment, long offset, int end) throws IOException {
+        private int positionOf(LogSegment segment, long offset, int end, long endOffset) throws IOException {
+            if (offset >= endOffset) {
+                return end;
+            }
             int position = offset <= segment.baseOffset() ? 0 : segment.positionOf(offset, end, scratch);
+            if (position < 0 && offset >= logStartOffset) {
+                position = finder.positionOf(segment, offset, end, endOffset);
+                if (position < 0) {
+                    throw corrupt(segment, "offset " + offset);
+                }
+            }
             return position < 0 ? end : position;
+        }
+
+        private CorruptLogException corrupt(LogSegment segment, String where) {
+            return new CorruptLogException("'" + segment.path() + "' is corrupt at " + where
+                    + ", so the state of its producers and transactions is unknown. " + CorruptLogException.REMEDY);
         }
 
         void note(LogSegment segment, RecordBatch batch) throws IOException {

@@ -69,6 +69,34 @@ public final class SegmentCheck {
         this.expectedOffset = segment.baseOffset();
     }
 
+    /// Where the first batch begins that reaches the offset, whatever is corrupt before it.
+    ///
+    /// @return `size` if there is none, -1 if it is corrupt itself
+    public static int positionOf(LogSegment segment, long offset, int size, long endOffset) throws IOException {
+        var bounds = new Bounds(size, endOffset, LeaderEpochHistory.EMPTY);
+        var check = new SegmentCheck(segment, bounds, ByteBuffer.allocate(64 << 10));
+        var entry = segment.entryAtOrBefore(offset);
+        if (entry != null && entry.position() < size) {
+            check.startAt(entry);
+        }
+        while (true) {
+            if (check.next()) {
+                if (check.lastOffset() >= offset) {
+                    return check.position();
+                }
+                continue;
+            }
+            var damage = check.damage();
+            if (damage == null) {
+                return size;
+            }
+            if (damage.toOffset() > offset) {
+                return -1;
+            }
+            check.skip();
+        }
+    }
+
     /// Goes on at a batch that is known to begin there, with offsets at or behind `offset`.
     public void startAt(int position, long offset) {
         nextPosition = position;

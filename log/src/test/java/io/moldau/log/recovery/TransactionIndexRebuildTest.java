@@ -85,6 +85,27 @@ class TransactionIndexRebuildTest {
     }
 
     @Test
+    void anOpenTransactionAfterADeletedCorruptHeaderStaysOpen() throws Exception {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        long second = fixture.log().view().sizeInBytes();
+        fixture.append(fixture.batch(1));
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().setHighWatermark(2);
+        fixture.log().advanceLogStartOffset(2);
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (second + RecordBatch.LENGTH_OFFSET) + 6);
+
+        assertThat(fixture.reopen().view().firstUnstableOffset()).isEqualTo(2);
+    }
+
+    @Test
     void aRebuildThatCannotReadEveryBatchRefusesTheLog() throws Exception {
         var storage = afterPowerCut();
         storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * RecordBatch.MAGIC_OFFSET);
