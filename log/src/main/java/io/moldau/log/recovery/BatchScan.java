@@ -109,7 +109,8 @@ public final class BatchScan {
         return at;
     }
 
-    private boolean isCrcValid() {
+    /// Of the batch that is being visited.
+    boolean isCrcValid() {
         return batch.crc() == (large != null ? batch.computeCrc(large) : batch.computeCrc());
     }
 

@@ -160,6 +160,10 @@ public final class ProducerRecovery {
             int position = positionOf(segment, fromOffset, end, endOffset);
             int live = fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end, endOffset) : position;
             BatchScan.Visitor visitor = (batch, _) -> {
+                // A flipped bit in its producer or marker would outlast the batch's repair.
+                if (requiredUpTo >= 0 && (batch.isTransactional() || batch.isControl()) && !scan.isCrcValid()) {
+                    return false;
+                }
                 note(segment, batch);
                 return true;
             };

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recovery builds the state of transactions again. No aborted or open one may be forgotten.
 @StagesFaults
@@ -105,10 +107,11 @@ class TransactionIndexRebuildTest {
         assertThat(fixture.reopen().view().firstUnstableOffset()).isEqualTo(2);
     }
 
-    @Test
-    void aRebuildThatCannotReadEveryBatchRefusesTheLog() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {RecordBatch.MAGIC_OFFSET, RecordBatch.PRODUCER_ID_OFFSET + 7})
+    void aRebuildFromACorruptTransactionRefusesTheLog(int corruptByte) throws Exception {
         var storage = afterPowerCut();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * RecordBatch.MAGIC_OFFSET);
+        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * corruptByte);
 
         assertThatThrownBy(() -> new LogFixture(storage, DIRECTORY, time).log().open())
                 .hasMessageContaining("corrupt");
