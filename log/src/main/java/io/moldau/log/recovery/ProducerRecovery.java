@@ -160,8 +160,8 @@ public final class ProducerRecovery {
             int position = positionOf(segment, fromOffset, end, endOffset);
             int live = fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end, endOffset) : position;
             BatchScan.Visitor visitor = (batch, _) -> {
-                // A flipped bit in its producer or marker would outlast the batch's repair.
-                if (requiredUpTo >= 0 && (batch.isTransactional() || batch.isControl()) && !scan.isCrcValid()) {
+                // A flipped bit in a marker would outlast its repair. One in a record's value must not cost the log.
+                if (requiredUpTo >= 0 && batch.isControl() && !scan.isCrcValid()) {
                     return false;
                 }
                 note(segment, batch);

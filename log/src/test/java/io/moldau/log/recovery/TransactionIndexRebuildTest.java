@@ -13,6 +13,7 @@ import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.ControlRecord;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -107,11 +108,25 @@ class TransactionIndexRebuildTest {
         assertThat(fixture.reopen().view().firstUnstableOffset()).isEqualTo(2);
     }
 
+    private static int markerPosition(SimulatedStorage storage) throws IOException {
+        return RecordBatch.at(ByteBuffer.wrap(storage.readAll(FOLDER.resolve("00000000000000000000.log"))))
+                .sizeInBytes();
+    }
+
+    @Test
+    void aCorruptValueInATransactionDoesNotRefuseTheLog() throws Exception {
+        var storage = afterPowerCut();
+        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (markerPosition(storage) - 2));
+
+        assertThat(new LogFixture(storage, DIRECTORY, time).log().logEndOffset())
+                .isEqualTo(2);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {RecordBatch.MAGIC_OFFSET, RecordBatch.PRODUCER_ID_OFFSET + 7})
-    void aRebuildFromACorruptTransactionRefusesTheLog(int corruptByte) throws Exception {
+    void aRebuildFromACorruptMarkerRefusesTheLog(int corruptByte) throws Exception {
         var storage = afterPowerCut();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * corruptByte);
+        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (markerPosition(storage) + corruptByte));
 
         assertThatThrownBy(() -> new LogFixture(storage, DIRECTORY, time).log().open())
                 .hasMessageContaining("corrupt");
