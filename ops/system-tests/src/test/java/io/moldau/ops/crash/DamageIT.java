@@ -213,7 +213,7 @@ class DamageIT {
             try {
                 nodes.put(id, node.startAgain());
                 count(applied.isEmpty() ? "started" : "refused by name, " + applied, harms);
-                return;
+                break;
             } catch (AssertionError refused) {
                 String said = String.valueOf(refused.getMessage());
                 assertThat(said)
@@ -232,6 +232,11 @@ class DamageIT {
                     restoreFiles(id, harms, applied.contains(Remedy.MOVE_METADATA_AWAY));
                 }
             }
+        }
+        if (applied.contains(Remedy.MOVE_METADATA_AWAY)) {
+            // Its broker is ready earlier, and the next round may take a second voter's log.
+            var started = Objects.requireNonNull(nodes.get(id));
+            Await.until("its vote", HEALED, () -> started.output().contains("votes from now on"), started::output);
         }
     }
 
