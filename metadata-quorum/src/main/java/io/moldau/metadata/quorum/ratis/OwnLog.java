@@ -14,8 +14,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +25,14 @@ final class OwnLog {
 
     private final RaftServer.Division division;
     private final AppliedMetadata applied;
+    private final LogEntries entries;
     private final TermIndex markedAtStart;
 
     /// @param mark the commit mark at the start: Ratis itself knows of no commit until it hears from a leader
-    OwnLog(RaftServer.Division division, AppliedMetadata applied, CommitMark.@Nullable Mark mark) {
+    OwnLog(RaftServer.Division division, AppliedMetadata applied, LogEntries entries, CommitMark.@Nullable Mark mark) {
         this.division = division;
         this.applied = applied;
+        this.entries = entries;
         this.markedAtStart = mark == null ? TermIndex.INITIAL_VALUE : TermIndex.valueOf(mark.term(), mark.index());
     }
 
@@ -87,19 +87,11 @@ final class OwnLog {
     /// The entry, or null if the log does not hold it.
     @Nullable
     LogEntryProto entry(long index) throws IOException {
-        return entry(division.getRaftLog(), index);
+        return entries.read(division.getRaftLog(), index);
     }
 
-    /// The entry, or null if it was purged. A purge that happens meanwhile shows as an exception.
-    static @Nullable LogEntryProto entry(RaftLog log, long index) throws IOException {
-        try {
-            return log.get(index);
-        } catch (RaftLogIOException e) {
-            if (index < log.getStartIndex()) {
-                return null;
-            }
-            throw e;
-        }
+    LogEntries entries() {
+        return entries;
     }
 
     /// Distinguishes batches of the same term and index; null if there is no batch at that index.

@@ -36,6 +36,7 @@ final class QuorumReads {
     private final RaftMember member;
     private final RatisQuorumConfig config;
     private final AppliedMetadata applied;
+    private final LogEntries logEntries;
     private final PeerAddresses addresses;
     private final Time time;
 
@@ -48,10 +49,16 @@ final class QuorumReads {
     private record ParsedVoters(RaftConfiguration configuration, List<Voter> voters) {}
 
     QuorumReads(
-            RaftMember member, RatisQuorumConfig config, AppliedMetadata applied, PeerAddresses addresses, Time time) {
+            RaftMember member,
+            RatisQuorumConfig config,
+            AppliedMetadata applied,
+            LogEntries logEntries,
+            PeerAddresses addresses,
+            Time time) {
         this.member = member;
         this.config = config;
         this.applied = applied;
+        this.logEntries = logEntries;
         this.addresses = addresses;
         this.time = time;
     }
@@ -103,7 +110,7 @@ final class QuorumReads {
         int size = 0;
         long index = from;
         for (; index <= appliedIndex && size < maxBytes; index++) {
-            @Nullable LogEntryProto entry = OwnLog.entry(log, index);
+            @Nullable LogEntryProto entry = logEntries.read(log, index);
             if (entry == null) {
                 // Purged: at the first one the reader needs a snapshot, later it will find out next time.
                 if (index == from) {

@@ -1,6 +1,7 @@
 package io.moldau.metadata.quorum.ratis;
 
 import java.io.IOException;
+import java.io.Serial;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ final class RaftLogFiles {
     /// @param last index of the last one
     /// @param lastTerm its term
     /// @param seals of its files, as far as they are committed
-    /// @param obsolete files before a hole that a snapshot covers: Ratis would stumble over it
+    /// @param obsolete the files up to a gap or a corrupt file that a snapshot covers: Ratis would fail on those
     record Contents(long first, long last, long lastTerm, List<Seal> seals, List<Path> obsolete) {}
 
     /// What the file that begins with entry `start` holds up to entry `end`, in one number: committed entries never
@@ -45,6 +46,15 @@ final class RaftLogFiles {
     private record Segment(Path path, long start, long end) {}
 
     private record Entry(long term, long index, int crc, int next) {}
+
+    private static final class CorruptSegmentException extends IOException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        CorruptSegmentException(String message) {
+            super(message);
+        }
+    }
 
     private final CommitMark.@Nullable Mark mark;
     private final boolean mayBeTorn;
@@ -81,7 +91,18 @@ final class RaftLogFiles {
                 throw new IOException(segment.path() + " begins with entry " + segment.start()
                         + ", but the file before it ends with entry " + reading.last + ": one between them is missing");
             }
-            reading.read(segment, i == segments.size() - 1);
+            boolean isNewest = i == segments.size() - 1;
+            try {
+                reading.read(segment, isNewest);
+            } catch (CorruptSegmentException e) {
+                if (isNewest || segment.end() == OPEN_END || segment.end() > covered) {
+                    throw e;
+                }
+                reading.first = -1;
+                reading.last = segment.end();
+                obsolete.clear();
+                segments.subList(0, i + 1).forEach(unneeded -> obsolete.add(unneeded.path()));
+            }
         }
         return new Contents(reading.first, reading.last, reading.lastTerm, List.copyOf(reading.seals), obsolete);
     }
@@ -159,7 +180,8 @@ final class RaftLogFiles {
     }
 
     private static IOException damaged(Segment segment, int at, long index) {
-        return new IOException(segment.path() + " is corrupt at byte " + at + ", where entry " + index + " should be");
+        return new CorruptSegmentException(
+                segment.path() + " is corrupt at byte " + at + ", where entry " + index + " should be");
     }
 
     /// The entry that begins there; null if none is whole.

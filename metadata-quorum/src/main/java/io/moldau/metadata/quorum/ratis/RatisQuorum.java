@@ -90,6 +90,7 @@ public final class RatisQuorum implements MetadataQuorum {
     private final QuorumMetrics metrics;
     private final FaultHandler faults;
     private final AppliedMetadata applied = new AppliedMetadata();
+    private final LogEntries entries;
     private final RaftNames names;
     private final RatisSnapshots snapshots;
     private final CommitMark commitMark;
@@ -221,8 +222,9 @@ public final class RatisQuorum implements MetadataQuorum {
                 RaftGroupId.valueOf(directory.groupId()),
                 RaftPeerId.valueOf(config.self().key()));
         this.appends = new BatchAppends(member, time, metrics);
-        this.reads = new QuorumReads(member, config, applied, addresses, time);
-        this.snapshotScheduler = new SnapshotScheduler(member, config, applied, snapshots, time, metrics);
+        this.entries = new LogEntries(applied, directory.path());
+        this.reads = new QuorumReads(member, config, applied, entries, addresses, time);
+        this.snapshotScheduler = new SnapshotScheduler(member, config, applied, entries, snapshots, time, metrics);
         this.commitMarking = new CommitMarking(member, commitMark, directory, faults);
         this.handover = new LeaderHandover(member, time);
         String name = "metadata-quorum-" + config.self().nodeId();
@@ -460,7 +462,7 @@ public final class RatisQuorum implements MetadataQuorum {
         RaftServer.Division own = started.getDivision(member.groupId);
         member.division = own;
         machine.division(own);
-        var log = new OwnLog(own, applied, commitMark.read());
+        var log = new OwnLog(own, applied, entries, commitMark.read());
         var guarded =
                 new GuardedServer(own, log, new LogGuard(log, hazards, directory.path()), admission, names, sealing);
         ((TransportRpc) started.getServerRpc()).guardedBy(guarded);

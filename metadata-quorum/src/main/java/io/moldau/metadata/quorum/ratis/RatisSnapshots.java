@@ -7,6 +7,7 @@ import io.moldau.metadata.quorum.SnapshotSource;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -39,7 +42,7 @@ final class RatisSnapshots implements SnapshotSource {
 
     private final RaftNames names;
     private final QuorumDirectory owner;
-    private final SimpleStateMachineStorage storage = new SnapshotStorage();
+    private final SnapshotStorage storage = new SnapshotStorage();
     private volatile @Nullable Path directory;
     private volatile @Nullable Path transfers;
     private volatile @Nullable Prepared prepared;
@@ -139,7 +142,8 @@ final class RatisSnapshots implements SnapshotSource {
         return Files.size(done.file());
     }
 
-    /// Makes the prepared snapshot the newest one; without one, writes one. On the applying thread.
+    /// Makes the prepared snapshot the newest one; without one, writes one. On the applying thread, unless it
+    /// replaces the newest snapshot by one of the same index.
     ///
     /// @return the index up to which the log may be forgotten
     long register(AppliedMetadata.Position position) throws IOException {
@@ -156,9 +160,26 @@ final class RatisSnapshots implements SnapshotSource {
         // full disk the snapshot is there whole, or not at all.
         MD5FileUtil.saveMD5File(file.toFile(), ready.digest());
         DurableFiles.rename(ready.file(), file);
-        storage.updateLatestSnapshot(
-                new SingleFileSnapshotInfo(new FileInfo(file, ready.digest()), ready.term(), ready.index()));
+        storage.written(new SingleFileSnapshotInfo(new FileInfo(file, ready.digest()), ready.term(), ready.index()));
         return ready.index();
+    }
+
+    /// @throws IOException if the newest snapshot is missing or corrupt
+    void verifyLatest() throws IOException {
+        @Nullable SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest == null) {
+            return;
+        }
+        FileInfo file = latest.getFile();
+        // Ratis' own method maps the file, and an I/O error would then not be an IOException.
+        MessageDigest digest = MD5FileUtil.newMD5();
+        try (var in = new DigestInputStream(Files.newInputStream(file.getPath()), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        MD5Hash expected = file.getFileDigest();
+        if (expected != null && !expected.getDigest().equals(ByteBuffer.wrap(digest.digest()))) {
+            throw new IOException(file.getPath() + " is corrupt: its digest is wrong");
+        }
     }
 
     private Prepared write(AppliedMetadata.Position position) throws IOException {

@@ -9,10 +9,19 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotStorage extends SimpleStateMachineStorage {
     private volatile boolean listed;
     private volatile boolean found;
+    private volatile @Nullable SingleFileSnapshotInfo lastWritten;
 
     @Override
     public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
-        return listed && !found ? null : super.getLatestSnapshot();
+        SingleFileSnapshotInfo latest = listed && !found ? null : super.getLatestSnapshot();
+        SingleFileSnapshotInfo written = lastWritten;
+        return latest != null && written != null && written.getIndex() == latest.getIndex() ? written : latest;
+    }
+
+    /// Registers a snapshot. If it replaces one of the same index, Ratis would keep the old size and digest.
+    void written(SingleFileSnapshotInfo info) {
+        lastWritten = info;
+        updateLatestSnapshot(info);
     }
 
     /// Ratis calls this after every listing that has succeeded, with null if it found nothing.

@@ -137,19 +137,33 @@ final class TransportLogAppender extends LogAppenderBase {
         return !workOpen && !resting() && !hasAppendEntries() && getRaftLog().getLastCommittedIndex() > commitTold;
     }
 
-    private void work() throws RaftLogIOException {
+    private void work() throws IOException {
         SnapshotInfo snapshot = shouldSendAppendEntries() ? shouldInstallSnapshot() : null;
-        if (snapshot != null) {
-            LOG.info("sending the metadata snapshot at {} to {}", snapshot.getTermIndex(), getFollowerId());
-            // One process at most leads in a term, so nobody else ever gave a transfer this name.
-            String transfer = getServer().getInfo().getCurrentTerm() + "-"
-                    + getServer().getId() + "-" + callIds.getAndIncrement();
-            next(snapshot, newInstallSnapshotRequests(transfer, snapshot).iterator());
-        } else if (hasAppendEntries()) {
-            @Nullable AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), false);
-            if (request != null && (request.getEntriesCount() > 0 || !heartbeatOpen)) {
-                append(request);
+        long nextIndex = getFollower().getNextIndex();
+        if (nextIndex <= rpc.entries().lastUnreadable()) {
+            // Until [SnapshotScheduler] has replaced those entries, the follower gets only heartbeats.
+            SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+            if (latest != null && latest.getIndex() >= nextIndex) {
+                send(latest);
             }
+        } else if (snapshot != null) {
+            send(snapshot);
+        } else if (hasAppendEntries()) {
+            sendEntries(nextIndex);
+        }
+    }
+
+    private void sendEntries(long nextIndex) throws IOException {
+        @Nullable AppendEntriesRequestProto request;
+        try {
+            request = newAppendEntriesRequest(callIds.getAndIncrement(), false);
+        } catch (RaftLogIOException e) {
+            rpc.entries().findUnreadable(getRaftLog(), nextIndex);
+            // This appender's buffer may be half filled. Ratis starts a new appender.
+            throw e;
+        }
+        if (request != null && (request.getEntriesCount() > 0 || !heartbeatOpen)) {
+            append(request);
         }
     }
 
@@ -279,9 +293,26 @@ final class TransportLogAppender extends LogAppenderBase {
 
     // ---- Snapshots.
 
+    private void send(SnapshotInfo snapshot) {
+        if (failures == 0) {
+            LOG.info("sending the metadata snapshot at {} to {}", snapshot.getTermIndex(), getFollowerId());
+        }
+        // One process at most leads in a term, so nobody else ever gave a transfer this name.
+        String transfer =
+                getServer().getInfo().getCurrentTerm() + "-" + getServer().getId() + "-" + callIds.getAndIncrement();
+        next(snapshot, newInstallSnapshotRequests(transfer, snapshot).iterator());
+    }
+
     private void next(SnapshotInfo snapshot, Iterator<InstallSnapshotRequestProto> rest) {
+        InstallSnapshotRequestProto piece;
+        try {
+            piece = rest.next();
+        } catch (IllegalStateException e) {
+            // Ratis' wrapper for an IOException. It would restart this appender without a delay.
+            failed("a snapshot chunk", e.getCause());
+            return;
+        }
         workOpen = true;
-        InstallSnapshotRequestProto piece = rest.next();
         getFollower().updateLastRpcSendTime(false);
         rpc.snapshot(piece).whenComplete((reply, failure) -> answered(() -> installed(snapshot, rest, reply, failure)));
     }

@@ -130,6 +130,10 @@ final class TransportRpc implements RaftServerRpc {
 
     // ---- For the appenders, which do not wait.
 
+    LogEntries entries() {
+        return guarded().log().entries();
+    }
+
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         return send(
                 request.getServerRequest(),

@@ -123,6 +123,10 @@ final class OperatedQuorum implements AutoCloseable {
             return new Voter(id, directory.voterDirectoryId(), "", 0).key();
         }
 
+        Path groupDirectory() {
+            return directory.groupDirectory();
+        }
+
         boolean reports(Hazard kind) {
             return hazards.count(kind) > 0;
         }

@@ -1,0 +1,127 @@
+package io.moldau.metadata.quorum.ratis;
+
+import static io.moldau.metadata.quorum.ratis.OperatedQuorum.IDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.quorum.ratis.OperatedQuorum.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Metadata files become corrupt while their voters run, and another node then needs their contents.
+class CorruptLeaderFilesTest {
+
+    private static final List<Integer> OTHERS = List.of(1, 2);
+
+    private enum Fault {
+        FLIPPED_BIT,
+        MISSING_FILE
+    }
+
+    @TempDir
+    private Path root;
+
+    private OperatedQuorum quorum;
+
+    @AfterEach
+    void close() {
+        quorum.close();
+        assertThat(quorum.faults.faults()).isEmpty();
+    }
+
+    /// Leaves voter 3 stopped and empty. The others have closed segments that are not in Ratis' cache.
+    private void found(Map<String, String> settings) throws Exception {
+        var all = new HashMap<>(settings);
+        all.put("raft.server.log.segment.size.max", "2KB");
+        all.put("raft.server.log.preallocated.size", "1KB");
+        all.put("raft.server.log.segment.cache.num.max", "1");
+        quorum = new OperatedQuorum(root, all).founded();
+        for (int i = 0; i < 30; i++) {
+            quorum.write(i + "x".repeat(1000));
+        }
+        quorum.write("last");
+        quorum.awaitEverywhere("last");
+        quorum.stop(List.of(3));
+        quorum.wipe(List.of(3));
+    }
+
+    private void corrupt(String folder, String glob, Fault fault) throws IOException {
+        for (int id : OTHERS) {
+            List<Path> found = new ArrayList<>();
+            try (var files =
+                    Files.newDirectoryStream(quorum.member(id).groupDirectory().resolve(folder), glob)) {
+                files.forEach(found::add);
+            }
+            assertThat(found).isNotEmpty();
+            for (Path file : found) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[bytes.length / 2] ^= 1;
+                switch (fault) {
+                    case FLIPPED_BIT -> Files.write(file, bytes);
+                    case MISSING_FILE -> Files.delete(file);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anEmptyVoterGetsASnapshotInPlaceOfUnreadableEntries(Fault fault) throws Exception {
+        found(Map.of());
+        corrupt("current", "log_0-*", fault);
+
+        quorum.start(IDS);
+
+        quorum.awaitEverywhere("last");
+        assertThat(quorum.member(3).has("founded")).isTrue();
+        assertThat(quorum.member(3).quorum.snapshots().latest()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anUnreadableSnapshotIsWrittenAgain(Fault fault) throws Exception {
+        found(Map.of("raft.server.log.purge.gap", "1", "raft.server.log.purge.preservation.log.num", "0"));
+        for (Member member : quorum.running()) {
+            member.quorum.takeSnapshot().get(OperatedQuorum.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            var log = member.log();
+            quorum.await("the log to be purged", () -> log.getStartIndex() > 0);
+        }
+        corrupt("sm", "snapshot.*_{?,??,???}", fault);
+
+        quorum.start(IDS);
+
+        quorum.awaitEverywhere("last");
+        assertThat(quorum.member(3).has("founded")).isTrue();
+    }
+
+    @Test
+    void aBrokersReadLeadsToASnapshotWithWhichTheVoterStartsAgain() throws Exception {
+        found(Map.of());
+        corrupt("current", "log_0-*", Fault.FLIPPED_BIT);
+
+        for (Member member : quorum.running()) {
+            var readable = member.quorum.readLog(0, 1 << 20);
+            long unreadable = readable == null ? 0 : readable.nextIndex();
+            assertThat(member.quorum.readLog(unreadable, 1 << 20)).isNull();
+        }
+        quorum.await(
+                "the snapshots",
+                () -> quorum.running().stream()
+                        .allMatch(it -> it.quorum.snapshots().latest() != null));
+        quorum.stop(OTHERS);
+        quorum.start(IDS);
+
+        quorum.awaitEverywhere("last");
+        assertThat(quorum.running()).allMatch(member -> member.has("founded"));
+    }
+}
