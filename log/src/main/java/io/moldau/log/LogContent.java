@@ -217,7 +217,7 @@ final class LogContent {
                             environment.producerIdExpirationMs().getAsInt(),
                             environment.time().milliseconds())
                     .within(environment.producerMemory())
-                    .findingBatchesWith(SegmentCheck::positionOf)
+                    .findingBatchesWith(SegmentCheck::find)
                     .load();
         } catch (CorruptLogException e) {
             LOG.error("A log is offline until the next start partition={} reason={}", partition(), e.getMessage());

@@ -5,6 +5,7 @@ import io.moldau.log.producer.ProducerStates;
 import io.moldau.log.producer.TransactionTerms;
 import io.moldau.log.producer.VerificationGuard;
 import io.moldau.log.recovery.ProducerRecovery;
+import io.moldau.log.scrub.SegmentCheck;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -143,6 +144,7 @@ final class LogProducers {
                         segments,
                         offsets,
                         environment.producerMemory())
+                .findingBatchesWith(SegmentCheck::find)
                 .restore(
                         starts.localLogStartOffset(),
                         logEndOffset,

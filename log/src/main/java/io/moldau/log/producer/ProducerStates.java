@@ -239,6 +239,11 @@ public final class ProducerStates {
         return ongoing.isEmpty() ? completed.lastOffset() + 1 : ongoing.firstKey();
     }
 
+    /// Whether a transaction is open, or a known producer has ended one.
+    public boolean hasSeenTransactions() {
+        return !ongoing.isEmpty() || producers.values().stream().anyMatch(entry -> entry.coordinatorEpoch >= 0);
+    }
+
     /// Whether a transaction that began below `offset` is open.
     public boolean hasOpenTransactionBelow(long offset) {
         return !ongoing.isEmpty() && ongoing.firstKey() < offset;

@@ -109,8 +109,7 @@ public final class BatchScan {
         return at;
     }
 
-    /// Of the batch that is being visited.
-    boolean isCrcValid() {
+    private boolean isCrcValid() {
         return batch.crc() == (large != null ? batch.computeCrc(large) : batch.computeCrc());
     }
 

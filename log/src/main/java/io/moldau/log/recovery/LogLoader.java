@@ -560,14 +560,15 @@ public final class LogLoader {
         long rebuiltFrom = abortedAreKnown ? offset : segments.getFirst().baseOffset();
         var producers = new ProducerRecovery(
                         storage, directory, topicId, partition, segments, snapshots, producerMemory)
+                .findingBatchesWith(finder)
                 .begin(logStartOffset(), rebuiltFrom, nowMs, producerIdExpirationMs);
         if (!abortedAreKnown) {
             for (var segment : segments) {
                 segment.resetTransactionIndex();
             }
         }
-        producers.requireAllBatches(offset, finder);
-        producers.read(sound, position);
+        producers.refuseUnknownTransactions();
+        producers.read(sound, position, offset);
         return new Walk(offset, epochs, producers);
     }
 

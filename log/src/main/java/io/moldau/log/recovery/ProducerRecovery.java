@@ -4,6 +4,7 @@ import io.moldau.common.Uuid;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.producer.ProducerStates;
+import io.moldau.log.segment.BatchHeader;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.log.segment.SegmentFiles;
 import io.moldau.log.segment.SegmentSet;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ public final class ProducerRecovery {
     private final ProducerMemory memory;
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(4096);
     private final BatchScan scan = BatchScan.streaming();
+    private BatchFinder finder = BatchFinder.NONE;
 
     /// @param snapshots the offsets of the snapshot files there are; those that get deleted are removed from it
     public ProducerRecovery(
@@ -65,12 +68,18 @@ public final class ProducerRecovery {
         this.snapshots = snapshots;
     }
 
+    /// Continues the replay after a corrupt range.
+    public ProducerRecovery findingBatchesWith(BatchFinder batchFinder) {
+        finder = batchFinder;
+        return this;
+    }
+
     /// For a log that is sound to its end, and whose transaction indexes are right.
     public ProducerStates restore(long logStartOffset, long endOffset, long nowMs, long expirationMs)
             throws IOException {
         var replay = begin(logStartOffset, endOffset, nowMs, expirationMs);
         if (!segments.isEmpty()) {
-            replay.read(segments, segments.getLast().sizeInBytes());
+            replay.read(segments, segments.getLast().sizeInBytes(), endOffset);
         }
         return replay.finish(endOffset);
     }
@@ -115,8 +124,11 @@ public final class ProducerRecovery {
         private final long rebuiltFrom;
 
         private final long nowMs;
-        private long requiredUpTo = -1;
-        private BatchFinder finder = BatchFinder.NONE;
+        private boolean refuses;
+
+        /// Names the first range whose batches are unknown; null if there is none.
+        private @Nullable String skipped;
+
         private long nextFit;
         private long nextOffset;
 
@@ -132,25 +144,25 @@ public final class ProducerRecovery {
             this.rebuiltFrom = rebuiltFrom;
         }
 
-        /// Makes a corrupt batch header fatal. Skipping the batches after it would expose open and aborted records.
-        ///
-        /// @param endOffset the offset after the last batch that [#read] is to read
-        void requireAllBatches(long endOffset, BatchFinder batchFinder) {
-            requiredUpTo = endOffset;
-            finder = batchFinder;
+        /// Makes unknown batches fatal in a log with transactions. One of them may have begun or ended a transaction,
+        /// so
+        /// open or aborted records could be delivered.
+        void refuseUnknownTransactions() {
+            refuses = true;
         }
 
         /// Reads what it needs of the log's first segments.
         ///
         /// @param endInLast up to which byte the last of them counts
-        void read(List<LogSegment> first, int endInLast) throws IOException {
+        /// @param endOffset the offset after that byte
+        void read(List<LogSegment> first, int endInLast, long endOffset) throws IOException {
             for (int i = 0; i + 1 < first.size(); i++) {
                 long next = first.get(i + 1).baseOffset();
                 if (next > fromOffset) {
                     read(first.get(i), first.get(i).sizeInBytes(), next);
                 }
             }
-            read(first.getLast(), endInLast, requiredUpTo < 0 ? Long.MAX_VALUE : requiredUpTo);
+            read(first.getLast(), endInLast, endOffset);
         }
 
         /// Recovery may not have checked the batches below the log start. A torn one leaves a gap up to that start.
@@ -159,18 +171,25 @@ public final class ProducerRecovery {
         private void read(LogSegment segment, int end, long endOffset) throws IOException {
             int position = positionOf(segment, fromOffset, end, endOffset);
             int live = fromOffset < logStartOffset ? positionOf(segment, logStartOffset, end, endOffset) : position;
-            BatchScan.Visitor visitor = (batch, _) -> {
-                // A flipped bit in a marker would outlast its repair. One in a record's value must not cost the log.
-                if (requiredUpTo >= 0 && batch.isControl() && !scan.isCrcValid()) {
-                    return false;
-                }
+            BatchScan.Visitor visitor = (batch, at) -> {
+                correctOffset(batch, segment, at, end, endOffset);
                 note(segment, batch);
                 return true;
             };
             scan.scan(segment, position, live, true, visitor);
-            int stop = scan.scan(segment, live, end, false, visitor);
-            if (stop < end && requiredUpTo >= 0) {
-                throw corrupt(segment, "byte " + stop);
+            int at = scan.scan(segment, live, end, true, visitor);
+            while (at < end) {
+                RecordBatch corrupt = CorruptBatch.reconstruct(segment.file(), at, end);
+                int next;
+                if (corrupt != null) {
+                    visitor.visit(corrupt, at);
+                    next = at + corrupt.sizeInBytes();
+                } else {
+                    skip(segment, at);
+                    next = finder.find(segment, Math.max(nextOffset, logStartOffset), end, endOffset)
+                            .intactPosition();
+                }
+                at = next > at ? scan.scan(segment, next, end, true, visitor) : end;
             }
         }
 
@@ -179,18 +198,40 @@ public final class ProducerRecovery {
                 return end;
             }
             int position = offset <= segment.baseOffset() ? 0 : segment.positionOf(offset, end, scratch);
-            if (position < 0 && offset >= logStartOffset) {
-                position = finder.positionOf(segment, offset, end, endOffset);
-                if (position < 0) {
-                    throw corrupt(segment, "offset " + offset);
-                }
+            if (position >= 0) {
+                return position;
             }
-            return position < 0 ? end : position;
+            return offset < logStartOffset
+                    ? end
+                    : finder.find(segment, offset, end, endOffset).position();
         }
 
-        private CorruptLogException corrupt(LogSegment segment, String where) {
-            return new CorruptLogException("'" + segment.path() + "' is corrupt at " + where
-                    + ", so the state of its producers and transactions is unknown. " + CorruptLogException.REMEDY);
+        /// No checksum covers the offset. It is known where the batch exactly fills the range between its neighbours.
+        private void correctOffset(RecordBatch batch, LogSegment segment, int position, int end, long endOffset)
+                throws IOException {
+            if (batch.baseOffset() != nextOffset) {
+                var header = new BatchHeader(segment.file(), scratch);
+                int next = position + batch.sizeInBytes();
+                long following = next == end ? endOffset : header.moveTo(next, end) ? header.baseOffset() : -1;
+                if (following == nextOffset + batch.lastOffsetDelta() + 1) {
+                    batch.setBaseOffset(nextOffset);
+                }
+            }
+        }
+
+        private void skip(LogSegment segment, int position) throws CorruptLogException {
+            if (skipped == null) {
+                skipped = "'" + segment.path() + "' is corrupt at byte " + position;
+                LOG.warn("{}. The state of producers is built without the batches there", skipped);
+                if (refuses && states.hasSeenTransactions()) {
+                    throw unknownTransactions();
+                }
+            }
+        }
+
+        private CorruptLogException unknownTransactions() {
+            return new CorruptLogException(skipped + ", so the state of its producers and transactions is unknown. "
+                    + CorruptLogException.REMEDY);
         }
 
         void note(LogSegment segment, RecordBatch batch) throws IOException {
@@ -202,6 +243,9 @@ public final class ProducerRecovery {
             nextOffset = batch.lastOffset() + 1;
             if (!batch.hasProducerId()) {
                 return;
+            }
+            if (refuses && skipped != null && batch.isTransactional()) {
+                throw unknownTransactions();
             }
             try {
                 var marker = ControlBatches.marker(batch);
@@ -238,9 +282,9 @@ public final class ProducerRecovery {
 
         /// The records from the log start on are consistent: compaction removes a marker only after its transaction's
         /// records. Those below it may have lost a marker.
-        private ProducerStates fromSegmentsAlone() throws IOException {
+        private ProducerStates fromSegmentsAlone(long endOffset) throws IOException {
             var again = new Replay(new ProducerStates(), logStartOffset, logStartOffset, Long.MAX_VALUE, nowMs);
-            again.read(segments, segments.getLast().sizeInBytes());
+            again.read(segments, segments.getLast().sizeInBytes(), endOffset);
             return again.states;
         }
 
@@ -250,7 +294,7 @@ public final class ProducerRecovery {
                 delete(behindEnd);
             }
             removeStray();
-            ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone() : states;
+            ProducerStates result = isOutdated(endOffset) ? fromSegmentsAlone(endOffset) : states;
             memory.fitLoading(result, nowMs);
             result.loadedAt(nowMs, memory.coarseNowMs());
             return result;

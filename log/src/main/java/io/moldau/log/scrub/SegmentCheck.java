@@ -1,6 +1,7 @@
 package io.moldau.log.scrub;
 
 import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.log.recovery.BatchFinder;
 import io.moldau.log.segment.LogSegment;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
@@ -69,10 +70,8 @@ public final class SegmentCheck {
         this.expectedOffset = segment.baseOffset();
     }
 
-    /// Where the first batch begins that reaches the offset, whatever is corrupt before it.
-    ///
-    /// @return `size` if there is none, -1 if it is corrupt itself
-    public static int positionOf(LogSegment segment, long offset, int size, long endOffset) throws IOException {
+    /// A [BatchFinder].
+    public static BatchFinder.Found find(LogSegment segment, long offset, int size, long endOffset) throws IOException {
         var bounds = new Bounds(size, endOffset, LeaderEpochHistory.EMPTY);
         var check = new SegmentCheck(segment, bounds, ByteBuffer.allocate(64 << 10));
         var entry = segment.entryAtOrBefore(offset);
@@ -82,16 +81,16 @@ public final class SegmentCheck {
         while (true) {
             if (check.next()) {
                 if (check.lastOffset() >= offset) {
-                    return check.position();
+                    return new BatchFinder.Found(check.position(), check.position());
                 }
                 continue;
             }
             var damage = check.damage();
             if (damage == null) {
-                return size;
+                return new BatchFinder.Found(size, size);
             }
             if (damage.toOffset() > offset) {
-                return -1;
+                return new BatchFinder.Found(damage.fromPosition(), damage.toPosition());
             }
             check.skip();
         }

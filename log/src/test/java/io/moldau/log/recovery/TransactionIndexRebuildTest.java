@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.moldau.log.LogFixture;
 import io.moldau.log.append.AppendOrigin;
+import io.moldau.log.producer.ActiveProducer;
 import io.moldau.log.storage.SimulatedStorage;
 import io.moldau.log.storage.SimulatedStorage.Unforced;
 import io.moldau.testing.MockTime;
@@ -17,8 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recovery builds the state of transactions again. No aborted or open one may be forgotten.
 @StagesFaults
@@ -26,13 +25,12 @@ class TransactionIndexRebuildTest {
 
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path FOLDER = DIRECTORY.resolve("topic-0");
+    private static final Path SEGMENT = FOLDER.resolve("00000000000000000000.log");
+    private static final Path INDEX = FOLDER.resolve("00000000000000000000.txnindex");
 
     private final MockTime time = new MockTime();
 
-    /// An aborted transaction in a flushed segment, and a torn index in the next one.
-    private SimulatedStorage afterPowerCut() throws IOException {
-        var storage = new SimulatedStorage(time, new Random(1));
-        var fixture = new LogFixture(storage, DIRECTORY, time);
+    private void appendAborted(LogFixture fixture) {
         fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
         var abort = new ControlRecord.EndTransaction(false, 1);
         fixture.log()
@@ -41,6 +39,13 @@ class TransactionIndexRebuildTest {
                         LogFixture.EPOCH,
                         AppendOrigin.TRANSACTION_MARKER,
                         time.milliseconds());
+    }
+
+    /// An aborted transaction in a flushed segment, and a torn index in the next one.
+    private SimulatedStorage afterPowerCut() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
         fixture.log().roll();
         fixture.log().flush();
         fixture.append(fixture.batch(1));
@@ -71,23 +76,6 @@ class TransactionIndexRebuildTest {
     }
 
     @Test
-    void anOpenTransactionAfterACorruptHeaderIsNotForgotten() throws Exception {
-        var storage = new SimulatedStorage(time, new Random(1));
-        var fixture = new LogFixture(storage, DIRECTORY, time);
-        fixture.append(fixture.batch(1));
-        long second = fixture.log().view().sizeInBytes();
-        fixture.append(fixture.batch(1_000));
-        fixture.append(fixture.producerBatch(9, 0, 0, 1, true));
-        fixture.log().flush();
-        fixture.dirs().checkpoint();
-        fixture.append(fixture.batch(1));
-        storage.killProcess();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (second + RecordBatch.MAGIC_OFFSET));
-
-        assertThatThrownBy(() -> fixture.reopen().open()).hasMessageContaining("state of its producers");
-    }
-
-    @Test
     void anOpenTransactionAfterADeletedCorruptHeaderStaysOpen() throws Exception {
         var storage = new SimulatedStorage(time, new Random(1));
         var fixture = new LogFixture(storage, DIRECTORY, time);
@@ -103,32 +91,107 @@ class TransactionIndexRebuildTest {
         fixture.dirs().checkpoint();
         fixture.append(fixture.batch(1));
         storage.killProcess();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (second + RecordBatch.LENGTH_OFFSET) + 6);
+        storage.flipBit(SEGMENT, 8L * (second + RecordBatch.LENGTH_OFFSET) + 6);
 
         assertThat(fixture.reopen().view().firstUnstableOffset()).isEqualTo(2);
     }
 
     private static int markerPosition(SimulatedStorage storage) throws IOException {
-        return RecordBatch.at(ByteBuffer.wrap(storage.readAll(FOLDER.resolve("00000000000000000000.log"))))
-                .sizeInBytes();
+        return RecordBatch.at(ByteBuffer.wrap(storage.readAll(SEGMENT))).sizeInBytes();
+    }
+
+    /// An aborted and an open transaction, flushed but in no producer snapshot, and the transaction index is lost.
+    private record Killed(SimulatedStorage storage, long transactionBytes) {}
+
+    private Killed killedWithTransactions() throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        appendAborted(fixture);
+        fixture.append(fixture.producerBatch(8, 0, 0, 1, true));
+        long transactionBytes = fixture.log().view().sizeInBytes();
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        storage.killProcess();
+        storage.replace(INDEX, new byte[0], true);
+        return new Killed(storage, transactionBytes);
     }
 
     @Test
-    void aCorruptValueInATransactionDoesNotRefuseTheLog() throws Exception {
-        var storage = afterPowerCut();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (markerPosition(storage) - 2));
+    void noFlippedBitChangesTheStateOfTransactions() throws Exception {
+        var intact = killedWithTransactions();
+        var expected = new LogFixture(intact.storage(), DIRECTORY, time).log().activeProducers();
+        for (long bit = 0; bit < 8 * intact.transactionBytes(); bit++) {
+            var storage = killedWithTransactions().storage();
+            storage.flipBit(SEGMENT, bit);
 
-        assertThat(new LogFixture(storage, DIRECTORY, time).log().logEndOffset())
-                .isEqualTo(2);
+            var log = new LogFixture(storage, DIRECTORY, time).log();
+
+            assertThat(log.activeProducers()).as("bit %d", bit).hasSize(2).hasSameElementsAs(expected);
+            assertThat(storage.readAll(INDEX))
+                    .as("bit %d", bit)
+                    .isNotEmpty()
+                    .isEqualTo(intact.storage().readAll(INDEX));
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {RecordBatch.MAGIC_OFFSET, RecordBatch.PRODUCER_ID_OFFSET + 7})
-    void aRebuildFromACorruptMarkerRefusesTheLog(int corruptByte) throws Exception {
+    @Test
+    void aRebuildFromAnUnreadableMarkerRefusesTheLog() throws Exception {
         var storage = afterPowerCut();
-        storage.flipBit(FOLDER.resolve("00000000000000000000.log"), 8L * (markerPosition(storage) + corruptByte));
+        long producerId = 8L * (markerPosition(storage) + RecordBatch.PRODUCER_ID_OFFSET + 7);
+        storage.flipBit(SEGMENT, producerId);
+        storage.flipBit(SEGMENT, producerId + 1);
 
         assertThatThrownBy(() -> new LogFixture(storage, DIRECTORY, time).log().open())
-                .hasMessageContaining("corrupt");
+                .hasMessageContaining("state of its producers");
+    }
+
+    /// Flushed batches that no producer snapshot covers, of which the second one has lost its header. Producer 9 wrote
+    /// the third.
+    private LogFixture withLostHeader(boolean transactional, boolean killed) throws IOException {
+        var storage = new SimulatedStorage(time, new Random(1));
+        var fixture = new LogFixture(storage, DIRECTORY, time);
+        fixture.append(fixture.batch(1));
+        long second = fixture.log().view().sizeInBytes();
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.producerBatch(9, 0, 0, 1, transactional));
+        fixture.append(fixture.batch(1_000));
+        fixture.append(fixture.batch(1));
+        fixture.log().flush();
+        fixture.dirs().checkpoint();
+        fixture.append(fixture.batch(1));
+        if (killed) {
+            storage.killProcess();
+        }
+        for (int i = 0; i < RecordBatch.HEADER_SIZE; i++) {
+            storage.flipBit(SEGMENT, 8 * (second + i) + 6);
+        }
+        return fixture;
+    }
+
+    @Test
+    void aLostHeaderRefusesALogWithTransactions() throws Exception {
+        var fixture = withLostHeader(true, true);
+
+        assertThatThrownBy(() -> fixture.reopen().open()).hasMessageContaining("state of its producers");
+    }
+
+    @Test
+    void aLostHeaderDoesNotRefuseALogWithoutTransactions() throws Exception {
+        var log = withLostHeader(false, true).reopen();
+
+        assertThat(log.logEndOffset()).isEqualTo(2_004);
+        assertThat(log.activeProducers()).extracting(ActiveProducer::producerId).containsExactly(9L);
+    }
+
+    @Test
+    void aTruncationKeepsTheTransactionAfterALostHeaderOpen() throws Exception {
+        var log = withLostHeader(true, false).log();
+
+        log.truncateTo(2_003);
+
+        assertThat(log.view().firstUnstableOffset()).isEqualTo(1_001);
     }
 }
