@@ -52,6 +52,10 @@ public final class SegmentCheck {
     private final LogSegment segment;
     private final Bounds bounds;
     private final ByteBuffer buffer;
+
+    /// A second view of the buffer, so that a batch costs no allocation.
+    private final ByteBuffer checksummed;
+
     private final CRC32C crc = new CRC32C();
     private Header current = new Header();
     private Header behind = new Header();
@@ -67,6 +71,7 @@ public final class SegmentCheck {
         this.segment = segment;
         this.bounds = bounds;
         this.buffer = buffer.clear().limit(0);
+        this.checksummed = buffer.duplicate();
         this.expectedOffset = segment.baseOffset();
     }
 
@@ -358,7 +363,7 @@ public final class SegmentCheck {
             }
             int first = (int) (at - bufferStart);
             int count = Math.min(end - at, buffer.limit() - first);
-            crc.update(buffer.slice(first, count));
+            crc.update(checksummed.limit(first + count).position(first));
             at += count;
         }
         return crc.getValue();

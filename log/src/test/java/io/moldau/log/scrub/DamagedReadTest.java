@@ -2,15 +2,20 @@ package io.moldau.log.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.moldau.common.ApiException;
 import io.moldau.common.Errors;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogFixture;
+import io.moldau.log.ReadOutcome;
+import io.moldau.log.storage.SimulatedStorage;
+import io.moldau.testing.MockTime;
 import io.moldau.testing.Seeds;
 import io.moldau.testing.StagesFaults;
 import io.moldau.wire.record.BatchBuilder;
 import io.moldau.wire.record.RecordBatch;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -37,6 +42,27 @@ class DamagedReadTest {
         // What is refused is refused again, whatever was read in between.
         assertThat(damaged.refused()).as(where).isEqualTo(refused);
         assertThat(damaged.log().damages()).hasSize(1);
+    }
+
+    @Test
+    void verifyingAFetchAllocatesNothingForEachBatch() {
+        var time = new MockTime();
+        var fixture = new LogFixture(new SimulatedStorage(time, new Random(1)), DamagedLog.DIRECTORY, time);
+        int batches = 2_000;
+        for (int i = 0; i < batches; i++) {
+            fixture.append(fixture.batch(1));
+        }
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long allocated = 0;
+        // The first read allocates the thread's buffers.
+        for (int read = 0; read < 2; read++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            var slice = ((ReadOutcome.Slice) fixture.log().readVerified(0, 1 << 20)).records();
+            allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            assertThat(slice.sizeInBytes()).isEqualTo(fixture.log().view().sizeInBytes());
+            slice.release();
+        }
+        assertThat(allocated).isLessThan(8L * batches);
     }
 
     @Seeds(count = 20)
