@@ -190,7 +190,7 @@ final class ShareGroups {
     }
 
     /// Whether partitions have got their state since the last assignment, or have lost it.
-    private static boolean hasUnassigned(ShareGroup group) {
+    private boolean hasUnassigned(ShareGroup group) {
         if (group.members().isEmpty()) {
             return false;
         }
@@ -199,8 +199,10 @@ final class ShareGroups {
                 .values()
                 .forEach(target -> target.forEach((topic, partitions) ->
                         assigned.computeIfAbsent(topic, id -> new TreeSet<>()).addAll(partitions)));
+        // By id: a topic that is in the trash, or was restored under another name, keeps its state but is not assigned.
+        var subscribed = topics().ids(group.subscribedTopics());
         return group.partitions().initialized().entrySet().stream()
-                .anyMatch(topic -> group.isSubscribedTo(topic.getValue().name())
+                .anyMatch(topic -> subscribed.contains(topic.getKey())
                         && !topic.getValue().partitions().equals(assigned.get(topic.getKey())));
     }
 

@@ -6,6 +6,7 @@ import static io.moldau.broker.coordinator.group.GroupHarness.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.common.Errors;
+import io.moldau.metadata.image.TrashedTopic;
 import io.moldau.wire.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import io.moldau.wire.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import io.moldau.wire.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
@@ -299,6 +300,24 @@ class ShareGroupsTest {
         assertThat(it.find()).isNull();
         it.base().restart();
         assertThat(it.find()).isNull();
+    }
+
+    @Test
+    void aTopicInTheTrashCausesOneRebalance() {
+        var id = it.base().topic("t", 1);
+        it.settle("a", "t");
+        it.base().change(List.of(TrashedTopic.record(id, it.base().nowMs())));
+        it.base()
+                .run(it.base()
+                        .shard()
+                        .onTopicsChanged(Set.of("t"), false, it.base().image().offset()));
+        int before = it.group().epoch();
+
+        for (int i = 0; i < 5; i++) {
+            it.heartbeat(it.beat("a", it.group().member("a").epoch()));
+        }
+
+        assertThat(it.group().epoch()).isEqualTo(before + 1);
     }
 
     @Test
