@@ -94,6 +94,13 @@ public final class CreatePartitions {
                     "Topic '" + topic.name() + "' cannot shrink from " + existing + " to " + request.count()
                             + " partitions. Give a larger total.");
         }
+        if (TrashPolicy.isInternal(topic.name())) {
+            throw new ApiException(
+                    Errors.POLICY_VIOLATION,
+                    "Keep the partition count of '" + topic.name() + "': it determines where each group or transaction"
+                            + " is stored, so most of them would lose their state. To spread the load, reassign the"
+                            + " partitions.");
+        }
         if (added > CreateTopics.MAX_PARTITIONS) {
             throw new ApiException(
                     Errors.POLICY_VIOLATION,

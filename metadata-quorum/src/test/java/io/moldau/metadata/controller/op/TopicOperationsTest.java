@@ -371,6 +371,14 @@ class TopicOperationsTest {
     }
 
     @Test
+    void theCoordinatorsTopicsDoNotGrow() {
+        for (String name : List.of("__consumer_offsets", "__transaction_state", "__share_group_state")) {
+            MetadataImage image = create(TestImages.withBrokers(3), topic(name, 2, 2));
+            assertGrowError(image, count(name, 3), Errors.POLICY_VIOLATION, "Keep the partition count");
+        }
+    }
+
+    @Test
     void partitionsAreAdded() {
         MetadataImage image = create(TestImages.withBrokers(3), topic("t", 2, 2));
         MetadataImage after = TestImages.apply(image, grow(image, count("t", 5)).records());
