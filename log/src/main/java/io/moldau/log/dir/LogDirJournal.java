@@ -6,6 +6,7 @@ import io.moldau.common.disk.FileFormat;
 import io.moldau.common.disk.NewerFormatException;
 import io.moldau.log.LogSummary;
 import io.moldau.log.LogView;
+import io.moldau.log.recovery.CleanShutdownMarker;
 import io.moldau.log.recovery.LogDigest;
 import io.moldau.log.storage.LogFile;
 import io.moldau.log.storage.LogStorage;
@@ -121,8 +122,11 @@ final class LogDirJournal {
         long generation = Math.max(replay.generation, 0);
         boolean clean = hasCheckpoint && replay.markerMs != NOT_CLEAN;
         var newer = journals.tailMap(generation, true);
-        if (newer.isEmpty() ? !hasCheckpoint || (clean && replay.markerMs != markerMs) : markerMs != NOT_CLEAN) {
-            // A clean stop leaves a checkpoint and no journal. This is not what one of ours left last.
+        // A clean stop leaves a checkpoint and no journal. A kill during a stop or a start leaves a journal and a
+        // marker.
+        if (newer.isEmpty()
+                ? !hasCheckpoint || (clean && replay.markerMs != markerMs)
+                : markerMs != NOT_CLEAN && !CleanShutdownMarker.isOwn(storage, logDir)) {
             return null;
         }
         boolean torn = false;

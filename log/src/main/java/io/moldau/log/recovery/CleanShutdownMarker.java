@@ -15,11 +15,19 @@ public final class CleanShutdownMarker {
 
     private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,18})\\b");
 
+    /// Kafka ignores this field, and replaces the file whenever it has used the directory.
+    private static final String WRITER = "\"writer\":\"moldau\"";
+
     private CleanShutdownMarker() {}
 
     public static void write(LogStorage storage, Path logDir, long brokerEpoch) throws IOException {
-        var json = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
+        var json = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "," + WRITER + "}";
         storage.replace(logDir.resolve(FILE_NAME), json.getBytes(StandardCharsets.UTF_8), true);
+    }
+
+    /// Whether the marker, which must exist, shows that no other program has used the directory since it was written.
+    public static boolean isOwn(LogStorage storage, Path logDir) throws IOException {
+        return new String(storage.readAll(logDir.resolve(FILE_NAME)), StandardCharsets.UTF_8).contains(WRITER);
     }
 
     /// The epoch in the marker, -1 in one without; nothing if there is no marker.

@@ -344,7 +344,7 @@ class LogDirsTest {
         assertThat(text("replication-offset-checkpoint")).isEqualTo("0\n1\ntopic 0 2\n");
         assertThat(text("log-start-offset-checkpoint")).isEqualTo("0\n1\ntopic 0 1\n");
         dirs.close(12);
-        assertThat(text(".kafka_cleanshutdown")).isEqualTo("{\"version\":0,\"brokerEpoch\":12}");
+        assertThat(text(".kafka_cleanshutdown")).isEqualTo("{\"version\":0,\"brokerEpoch\":12,\"writer\":\"moldau\"}");
         assertThat(text("topic-0/partition.metadata")).isEqualTo("version: 0\ntopic_id: " + new Uuid(1, 2) + "\n");
         assertThat(text("topic-0/leader-epoch-checkpoint")).isEqualTo("0\n1\n1 1\n");
     }
