@@ -1,7 +1,6 @@
 package io.moldau.log.recovery;
 
 import io.moldau.common.Uuid;
-import io.moldau.log.epoch.LeaderEpochCheckpoint;
 import io.moldau.log.epoch.LeaderEpochHistory;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.producer.ProducerStates;
@@ -16,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +48,7 @@ public final class LogLoader {
     private final ByteBuffer scratch = ByteBuffer.allocate(8 << 10);
     private final List<LogSegment> segments = new ArrayList<>();
     private final TreeSet<Long> snapshots = new TreeSet<>();
+    private final EpochRecovery epochRecovery;
     private long bytesScanned;
     private long bytesCut;
     private boolean namesChanged;
@@ -74,6 +73,7 @@ public final class LogLoader {
         this.indexIntervalBytes = indexIntervalBytes;
         this.producerIdExpirationMs = producerIdExpirationMs;
         this.nowMs = nowMs;
+        this.epochRecovery = new EpochRecovery(storage, directory, known, segments, scratch);
     }
 
     /// Keeps no more producers than fit.
@@ -140,7 +140,7 @@ public final class LogLoader {
         openSegments();
         restoreEmptyActiveSegment();
         var gaps = new GapCheck(storage, directory, known, segments, scratch);
-        refuseIfFilesAreMissing(gaps);
+        new MissingFilesCheck(directory, known, segments, scratch).refuseIfFilesAreMissing(gaps);
         if (segments.isEmpty()) {
             return new LoadedLog(
                     List.of(),
@@ -154,12 +154,14 @@ public final class LogLoader {
                     0,
                     0);
         }
-        var epochsInFile = readEpochs();
+        var epochsInFile = epochRecovery.readEpochs();
         abortedAreKnown = !storage.exists(directory.resolve(REBUILD_MARKER)) && abortedAreRight();
         if (!abortedAreKnown) {
             storage.replace(directory.resolve(REBUILD_MARKER), new byte[0], true);
         }
-        var knownEpochs = epochsInFile.isPresent() && epochsAreRight(epochsInFile.get()) ? epochsInFile.get() : null;
+        var knownEpochs = epochsInFile.isPresent() && epochRecovery.epochsAreRight(epochsInFile.get())
+                ? epochsInFile.get()
+                : null;
         long endOffset = known.clean() ? endIfWhole() : -1;
         var walk = endOffset < 0
                 ? recover(knownEpochs, gaps)
@@ -186,7 +188,8 @@ public final class LogLoader {
             gaps.rememberAdopted();
         }
         var epochs = walk.epochs.truncateFromEnd(endOffset).truncateFromStart(logStartOffset);
-        int ledEpoch = ledEpoch(epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
+        int ledEpoch = EpochRecovery.ledEpoch(
+                epochsInFile.orElse(LeaderEpochHistory.EMPTY), epochs, logStartOffset, endOffset);
         var producers = walk.producers.finish(endOffset);
         long newestSnapshot = snapshots.isEmpty() ? -1 : snapshots.last();
         return new LoadedLog(
@@ -225,90 +228,10 @@ public final class LogLoader {
         }
     }
 
-    /// Compares the files that are there with what is known of them, before any is changed.
-    private void refuseIfFilesAreMissing(GapCheck gaps) throws IOException {
-        long expectedEnd = Math.max(known.soundUpTo(), known.durableUpTo());
-        if (segments.isEmpty()) {
-            if (expectedEnd > known.logStartOffset()) {
-                throw new CorruptLogException("'" + directory + "' holds no segment file, but records from offset "
-                        + known.logStartOffset() + " to " + expectedEnd + " were there. " + REMEDY);
-            }
-            return;
-        }
-        var first = segments.getFirst();
-        if (known.complete() && first.baseOffset() > known.logStartOffset()) {
-            throw new CorruptLogException("The log in '" + directory + "' begins with '" + first.path()
-                    + "', but it had records from offset " + known.logStartOffset()
-                    + " on: a segment file before it is missing. " + REMEDY);
-        }
-        long lastGap = known.gapsAreLosses() ? gaps.refuseLosses(checkFrom()) : 0;
-        if (known.clean() && known.sizeInBytes() >= 0) {
-            long size = 0;
-            for (var segment : segments) {
-                size += segment.sizeInBytes();
-            }
-            if (size < known.sizeInBytes() && !lacksOnlyDeletedRecords()) {
-                throw new CorruptLogException("The segment files in '" + directory + "' have " + size
-                        + " bytes together, but they had " + known.sizeInBytes() + ": one of them, probably '"
-                        + segments.getLast().path() + "', is corrupt or belongs to another partition. " + REMEDY);
-            }
-        }
-        refuseOtherSegments();
-        gaps.rememberUpTo(lastGap);
-    }
-
-    /// A segment below the log start may have been closed without an fsync. The digest covers all the others.
-    private boolean lacksOnlyDeletedRecords() throws IOException {
-        var digest = known.digest();
-        return digest != null
-                && digest.sealed()
-                        == LogDigest.sealed(
-                                LogDigest.from(segments, digest.logStartOffset()), digest.activeBaseOffset())
-                && segments.getLast().endOffsetIfWhole(scratch) == known.soundUpTo();
-    }
-
-    /// The segments are those that were there when the log was last written down, whatever came
-    /// behind them.
-    private void refuseOtherSegments() throws IOException {
-        var digest = known.digest();
-        if (digest == null || digest.activeBaseOffset() < 0) {
-            return;
-        }
-        var active = segments.stream()
-                .filter(segment -> segment.baseOffset() == digest.activeBaseOffset())
-                .findFirst();
-        boolean mayHaveChanged = digest.sealed() == LogDigest.SEALED_UNKNOWN;
-        boolean activeMayHaveChanged = mayHaveChanged
-                && (active.isEmpty()
-                        ? known.mayHaveGaps() || known.logStartOffset() > digest.activeBaseOffset()
-                        : known.mayHaveGaps() && active.get() != segments.getLast());
-        if (activeMayHaveChanged) {
-            // It was rolled, and may have been deleted or compacted since.
-            return;
-        }
-        if (active.isEmpty()
-                || !mayHaveChanged
-                        && digest.sealed()
-                                != LogDigest.sealed(
-                                        LogDigest.from(segments, digest.logStartOffset()), digest.activeBaseOffset())) {
-            throw new CorruptLogException("The segment files in '" + directory + "' are not those that were there when"
-                    + " the log ended at offset " + known.soundUpTo()
-                    + ": one of them is missing, corrupt or belongs to another partition. " + REMEDY);
-        }
-        // Earlier releases counted a deleted batch as flushed, although it may never have reached the disk.
-        if (digest.lastBatchPosition() >= 0
-                && known.logStartOffset() < known.soundUpTo()
-                && active.get().crcAt(digest.lastBatchPosition(), scratch) != digest.lastBatchCrc()) {
-            throw new CorruptLogException("'" + active.get().path() + "' does not have the batch at byte "
-                    + digest.lastBatchPosition() + " that ended the log at offset " + known.soundUpTo()
-                    + ": it is corrupt, or belongs to another partition. " + REMEDY);
-        }
-    }
-
     // ---- files
 
     private void openSegments() throws IOException {
-        completeSwaps();
+        namesChanged |= new SwapRecovery(storage, directory, scan).completeSwaps();
         var names = storage.list(directory);
         for (var name : names) {
             if (name.equals(REBUILD_MARKER)) {
@@ -354,87 +277,6 @@ public final class LogLoader {
         }
     }
 
-    /// A compaction that a crash caught in the middle of replacing segments. Its result counts once all of it has been
-    /// renamed; then the segments it stands for go and it takes their place. Any step may be the last one before
-    /// another crash.
-    private void completeSwaps() throws IOException {
-        var names = storage.list(directory);
-        long firstCleaned = Long.MAX_VALUE;
-        for (var name : names) {
-            firstCleaned = Math.min(firstCleaned, offsetOf(name, SegmentFiles.CLEANED));
-        }
-        for (var name : names) {
-            long base = SegmentFiles.offsetOf(name, SegmentFiles.LOG + SegmentFiles.SWAP);
-            if (base >= 0 && base < firstCleaned) {
-                completeSwap(base, names);
-                namesChanged = true;
-            }
-        }
-        for (var name : storage.list(directory)) {
-            if (name.endsWith(SegmentFiles.SWAP)) {
-                storage.delete(directory.resolve(name));
-                namesChanged = true;
-            }
-        }
-    }
-
-    /// The offset of a segment's file with this suffix, [Long#MAX_VALUE] for every other file.
-    private static long offsetOf(String name, String suffix) {
-        long base = SegmentFiles.offsetOf(name, SegmentFiles.LOG + suffix);
-        for (var kind : SegmentFiles.INDEXES) {
-            base = base >= 0 ? base : SegmentFiles.offsetOf(name, kind + suffix);
-        }
-        return base >= 0 ? base : Long.MAX_VALUE;
-    }
-
-    private void completeSwap(long base, List<String> names) throws IOException {
-        var swapped = SegmentFiles.path(directory, base, SegmentFiles.LOG + SegmentFiles.SWAP);
-        long end = base;
-        try (var file = storage.open(swapped, LogStorage.Access.READ)) {
-            int size = (int) file.size();
-            var last = new long[] {base - 1};
-            int sound = scan.scan(file, 0, size, true, (batch, position) -> {
-                last[0] = batch.lastOffset();
-                return true;
-            });
-            if (sound < size) {
-                throw new CorruptLogException(
-                        "'" + swapped + "', the result of a compaction that was not finished, is corrupt at byte "
-                                + sound + ". " + REMEDY);
-            }
-            end = last[0] + 1;
-        }
-        for (var other : names) {
-            long replaced = SegmentFiles.offsetOf(other, SegmentFiles.LOG);
-            if (replaced >= base && (replaced < end || replaced == base)) {
-                // The records last: as long as they are there, so is the reason to delete the indexes.
-                for (var kind : SegmentFiles.INDEXES) {
-                    storage.delete(SegmentFiles.path(directory, replaced, kind));
-                }
-                storage.delete(SegmentFiles.path(directory, replaced, SegmentFiles.LOG));
-            }
-        }
-        for (var kind : SegmentFiles.INDEXES) {
-            var from = SegmentFiles.path(directory, base, kind + SegmentFiles.SWAP);
-            if (storage.exists(from)) {
-                storage.rename(from, SegmentFiles.path(directory, base, kind));
-            }
-        }
-        storage.rename(swapped, SegmentFiles.path(directory, base, SegmentFiles.LOG));
-    }
-
-    private Optional<LeaderEpochHistory> readEpochs() throws IOException {
-        var path = directory.resolve(LeaderEpochCheckpoint.FILE_NAME);
-        if (!storage.exists(path)) {
-            return Optional.empty();
-        }
-        var parsed = LeaderEpochCheckpoint.parse(storage.readAll(path));
-        if (parsed.isEmpty()) {
-            LOG.warn("Corrupt epoch checkpoint, rebuilding it file={}", path);
-        }
-        return parsed;
-    }
-
     // ---- the end of the log
 
     /// The end offset of a log that was closed properly, -1 if its last segment does not end with a whole batch.
@@ -463,7 +305,7 @@ public final class LogLoader {
         return checkFrom(known);
     }
 
-    private static long checkFrom(OpeningState known) {
+    static long checkFrom(OpeningState known) {
         return Math.max(known.soundUpTo(), known.logStartOffset());
     }
 
@@ -556,7 +398,9 @@ public final class LogLoader {
     private Walk walkFrom(List<LogSegment> sound, int position, long offset, @Nullable LeaderEpochHistory knownEpochs)
             throws IOException {
         // What the file says of the part that is checked may be older than a truncation.
-        var epochs = knownEpochs == null ? epochsFromBatches(sound, position) : knownEpochs.truncateFromEnd(offset);
+        var epochs = knownEpochs == null
+                ? epochRecovery.epochsFromBatches(sound, position)
+                : knownEpochs.truncateFromEnd(offset);
         long rebuiltFrom = abortedAreKnown ? offset : segments.getFirst().baseOffset();
         var producers = new ProducerRecovery(
                         storage, directory, topicId, partition, segments, snapshots, producerMemory)
@@ -654,85 +498,7 @@ public final class LogLoader {
         namesChanged = true;
     }
 
-    // ---- epochs and producers
-
-    /// The file may be older than a truncation. Only the same epochs up to the same end show that the log has the
-    /// records with which that leader began.
-    private static int ledEpoch(LeaderEpochHistory inFile, LeaderEpochHistory ofRecords, long start, long end) {
-        boolean holds = inFile.endsWithEmptyEpochAfterGap(end)
-                && inFile.truncateFromEnd(end).truncateFromStart(start).equals(ofRecords);
-        return holds ? inFile.latestEpoch() : -1;
-    }
-
-    /// Whether the epoch file says of the part of the log that need not be checked what it said
-    /// when it was written.
-    private boolean epochsAreRight(LeaderEpochHistory inFile) throws IOException {
-        var digest = known.digest();
-        if (digest != null && digest.matches(inFile, known.soundUpTo())) {
-            return true;
-        }
-        // Nothing is known, or the file may have been written after the log's start moved.
-        boolean cannotTell = digest == null || digest.logStartOffset() != known.logStartOffset();
-        boolean right = cannotTell && epochsFitBatches(inFile);
-        if (!right) {
-            LOG.warn(
-                    "The epoch checkpoint contradicts the log, rebuilding it file={}",
-                    directory.resolve(LeaderEpochCheckpoint.FILE_NAME));
-        }
-        return right;
-    }
-
-    /// Whether the batches on both sides of where an epoch begins, and the last one, are of the
-    /// epochs that the history says.
-    private boolean epochsFitBatches(LeaderEpochHistory history) throws IOException {
-        long checked = known.clean() ? Long.MAX_VALUE : known.soundUpTo();
-        for (var entry : history.entries()) {
-            long offset = entry.startOffset();
-            if (offset < checked && !(isOfEpoch(history, offset) && isOfEpoch(history, offset - 1))) {
-                return false;
-            }
-        }
-        return known.clean() ? isOfEpoch(history, lastOffset()) : isOfEpoch(history, checked - 1);
-    }
-
-    private boolean isOfEpoch(LeaderEpochHistory history, long offset) throws IOException {
-        int i = segments.size() - 1;
-        while (i > 0 && segments.get(i).baseOffset() > offset) {
-            i--;
-        }
-        var segment = segments.get(i);
-        int position = segment.positionOf(offset, segment.sizeInBytes(), scratch);
-        var header = new BatchHeader(segment.file(), scratch);
-        if (offset < segments.getFirst().baseOffset()
-                || position < 0
-                || !header.moveTo(position, segment.sizeInBytes())) {
-            return true;
-        }
-        long batch = Math.max(header.baseOffset(), known.logStartOffset());
-        int epoch = history.epochForOffset(batch);
-        boolean spansTwo = epoch != history.epochForOffset(header.lastOffset());
-        return epoch == header.leaderEpoch() && !spansTwo;
-    }
-
-    private long lastOffset() throws IOException {
-        var last = segments.getLast();
-        return last.endOffsetIfWhole(scratch) - 1;
-    }
-
-    private LeaderEpochHistory epochsFromBatches(List<LogSegment> first, int endInLast) throws IOException {
-        var runs = new EpochRuns();
-        for (var segment : first) {
-            var header = new BatchHeader(segment.file(), scratch);
-            int end = segment == first.getLast() ? endInLast : segment.sizeInBytes();
-            int position = 0;
-            while (header.moveTo(position, end)) {
-                runs.add(header.leaderEpoch(), header.baseOffset());
-                position = header.nextPosition();
-            }
-        }
-        var digest = known.digest();
-        return runs.history(it -> digest == null || digest.matches(it, known.soundUpTo()));
-    }
+    // ---- transaction indexes
 
     /// Whether the transaction indexes say what they said when it was written down; if that is not
     /// known, whether each of them can be right.

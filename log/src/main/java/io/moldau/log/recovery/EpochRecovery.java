@@ -1,0 +1,125 @@
+package io.moldau.log.recovery;
+
+import io.moldau.log.epoch.LeaderEpochCheckpoint;
+import io.moldau.log.epoch.LeaderEpochHistory;
+import io.moldau.log.segment.BatchHeader;
+import io.moldau.log.segment.LogSegment;
+import io.moldau.log.storage.LogStorage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the leader epoch checkpoint of a log, verifies it, and rebuilds it from the batches. Used by one thread.
+final class EpochRecovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
+
+    private final LogStorage storage;
+    private final Path directory;
+    private final OpeningState known;
+    private final List<LogSegment> segments;
+    private final ByteBuffer scratch;
+
+    EpochRecovery(
+            LogStorage storage, Path directory, OpeningState known, List<LogSegment> segments, ByteBuffer scratch) {
+        this.storage = storage;
+        this.directory = directory;
+        this.known = known;
+        this.segments = segments;
+        this.scratch = scratch;
+    }
+
+    Optional<LeaderEpochHistory> readEpochs() throws IOException {
+        var path = directory.resolve(LeaderEpochCheckpoint.FILE_NAME);
+        if (!storage.exists(path)) {
+            return Optional.empty();
+        }
+        var parsed = LeaderEpochCheckpoint.parse(storage.readAll(path));
+        if (parsed.isEmpty()) {
+            LOG.warn("Corrupt epoch checkpoint, rebuilding it file={}", path);
+        }
+        return parsed;
+    }
+
+    /// The file may be older than a truncation. Only the same epochs up to the same end show that the log has the
+    /// records with which that leader began.
+    static int ledEpoch(LeaderEpochHistory inFile, LeaderEpochHistory ofRecords, long start, long end) {
+        boolean holds = inFile.endsWithEmptyEpochAfterGap(end)
+                && inFile.truncateFromEnd(end).truncateFromStart(start).equals(ofRecords);
+        return holds ? inFile.latestEpoch() : -1;
+    }
+
+    /// Whether the epoch file says of the part of the log that need not be checked what it said
+    /// when it was written.
+    boolean epochsAreRight(LeaderEpochHistory inFile) throws IOException {
+        var digest = known.digest();
+        if (digest != null && digest.matches(inFile, known.soundUpTo())) {
+            return true;
+        }
+        // Nothing is known, or the file may have been written after the log's start moved.
+        boolean cannotTell = digest == null || digest.logStartOffset() != known.logStartOffset();
+        boolean right = cannotTell && epochsFitBatches(inFile);
+        if (!right) {
+            LOG.warn(
+                    "The epoch checkpoint contradicts the log, rebuilding it file={}",
+                    directory.resolve(LeaderEpochCheckpoint.FILE_NAME));
+        }
+        return right;
+    }
+
+    /// Whether the batches on both sides of where an epoch begins, and the last one, are of the
+    /// epochs that the history says.
+    private boolean epochsFitBatches(LeaderEpochHistory history) throws IOException {
+        long checked = known.clean() ? Long.MAX_VALUE : known.soundUpTo();
+        for (var entry : history.entries()) {
+            long offset = entry.startOffset();
+            if (offset < checked && !(isOfEpoch(history, offset) && isOfEpoch(history, offset - 1))) {
+                return false;
+            }
+        }
+        return known.clean() ? isOfEpoch(history, lastOffset()) : isOfEpoch(history, checked - 1);
+    }
+
+    private boolean isOfEpoch(LeaderEpochHistory history, long offset) throws IOException {
+        int i = segments.size() - 1;
+        while (i > 0 && segments.get(i).baseOffset() > offset) {
+            i--;
+        }
+        var segment = segments.get(i);
+        int position = segment.positionOf(offset, segment.sizeInBytes(), scratch);
+        var header = new BatchHeader(segment.file(), scratch);
+        if (offset < segments.getFirst().baseOffset()
+                || position < 0
+                || !header.moveTo(position, segment.sizeInBytes())) {
+            return true;
+        }
+        long batch = Math.max(header.baseOffset(), known.logStartOffset());
+        int epoch = history.epochForOffset(batch);
+        boolean spansTwo = epoch != history.epochForOffset(header.lastOffset());
+        return epoch == header.leaderEpoch() && !spansTwo;
+    }
+
+    private long lastOffset() throws IOException {
+        var last = segments.getLast();
+        return last.endOffsetIfWhole(scratch) - 1;
+    }
+
+    LeaderEpochHistory epochsFromBatches(List<LogSegment> first, int endInLast) throws IOException {
+        var runs = new EpochRuns();
+        for (var segment : first) {
+            var header = new BatchHeader(segment.file(), scratch);
+            int end = segment == first.getLast() ? endInLast : segment.sizeInBytes();
+            int position = 0;
+            while (header.moveTo(position, end)) {
+                runs.add(header.leaderEpoch(), header.baseOffset());
+                position = header.nextPosition();
+            }
+        }
+        var digest = known.digest();
+        return runs.history(it -> digest == null || digest.matches(it, known.soundUpTo()));
+    }
+}
