@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,9 +28,6 @@ class CorruptLeaderFilesTest {
         MISSING_FILE
     }
 
-    @TempDir
-    private Path root;
-
     private OperatedQuorum quorum;
 
     @AfterEach
@@ -40,12 +37,15 @@ class CorruptLeaderFilesTest {
     }
 
     /// Leaves voter 3 stopped and empty. The others have closed segments that are not in Ratis' cache.
-    private void found(Map<String, String> settings) throws Exception {
-        var all = new HashMap<>(settings);
-        all.put("raft.server.log.segment.size.max", "2KB");
-        all.put("raft.server.log.preallocated.size", "1KB");
-        all.put("raft.server.log.segment.cache.num.max", "1");
-        quorum = new OperatedQuorum(root, all).founded();
+    @BeforeEach
+    void found(@TempDir Path root) throws Exception {
+        quorum = new OperatedQuorum(
+                        root,
+                        Map.of(
+                                "raft.server.log.segment.size.max", "2KB",
+                                "raft.server.log.preallocated.size", "1KB",
+                                "raft.server.log.segment.cache.num.max", "1"))
+                .founded();
         for (int i = 0; i < 30; i++) {
             quorum.write(i + "x".repeat(1000));
         }
@@ -77,7 +77,6 @@ class CorruptLeaderFilesTest {
     @ParameterizedTest
     @EnumSource
     void anEmptyVoterGetsASnapshotInPlaceOfUnreadableEntries(Fault fault) throws Exception {
-        found(Map.of());
         corrupt("current", "log_0-*", fault);
 
         quorum.start(IDS);
@@ -90,12 +89,10 @@ class CorruptLeaderFilesTest {
     @ParameterizedTest
     @EnumSource
     void anUnreadableSnapshotIsWrittenAgain(Fault fault) throws Exception {
-        found(Map.of("raft.server.log.purge.gap", "1", "raft.server.log.purge.preservation.log.num", "0"));
         for (Member member : quorum.running()) {
             member.quorum.takeSnapshot().get(OperatedQuorum.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            var log = member.log();
-            quorum.await("the log to be purged", () -> log.getStartIndex() > 0);
         }
+        corrupt("current", "log_0-*", fault);
         corrupt("sm", "snapshot.*_{?,??,???}", fault);
 
         quorum.start(IDS);
@@ -106,7 +103,6 @@ class CorruptLeaderFilesTest {
 
     @Test
     void aBrokersReadLeadsToASnapshotWithWhichTheVoterStartsAgain() throws Exception {
-        found(Map.of());
         corrupt("current", "log_0-*", Fault.FLIPPED_BIT);
 
         for (Member member : quorum.running()) {
